@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.database;
 
 import io.concordcache.hibernate.compat.connection.InspectorObserver;
+import io.concordcache.hibernate.compat.connection.PassiveInspectors;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.mapping.SqlSources;
@@ -26,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The tables of the statements that a statement inspector has rewritten. Their readers are neither served nor stored, because a hit calls no inspector. A
+ * The tables of the statements that a statement inspector has rewritten. Their readers are neither served nor stored, because a hit runs no SQL. A
  * <i>reader</i> is a role, or the SQL of a query. Thread-safe.
  */
 public final class RewrittenTables {
@@ -46,11 +47,17 @@ public final class RewrittenTables {
     private final Set<String> own = ConcurrentHashMap.newKeySet();
     private final Map<Object, Set<String>> tablesOfReaders = new ConcurrentHashMap<>();
 
+    /** What the factory's inspector is shown before a hit of each role: the select that a miss has run. */
+    private final Map<Role, String> selects = new ConcurrentHashMap<>();
+
     /** By identity hash. A collision costs only misses. */
     private final AtomicReferenceArray<@Nullable Trust> trusts = new AtomicReferenceArray<>(MAX_INSPECTORS);
 
     private volatile Runnable onRewrite = () -> {};
-    private volatile boolean haveSessionsOwnInspectors;
+    private volatile boolean mayRefuseHits;
+
+    /** Null until a session has had the factory's inspector. */
+    private volatile @Nullable Boolean isFactorysPassive;
 
     /** Does not call its arguments yet. */
     public RewrittenTables(Supplier<SqlSyntax> syntax, Function<Role, Set<String>> sources) {
@@ -65,11 +72,21 @@ public final class RewrittenTables {
 
     /** Observes the inspector of a new session that has a connection of its own. */
     public void observe(SharedSessionContractImplementor session) {
-        InspectorObserver.observe(session, inspector -> new Inspection(inspector == null ? null : trustIn(inspector)));
+        InspectorObserver.observe(session, inspector -> {
+            if (inspector == null && isFactorysPassive == null) {
+                boolean isPassive = PassiveInspectors.includes(
+                        session.getFactory().getSessionFactoryOptions().getStatementInspector());
+                if (!isPassive) {
+                    mayRefuseHits = true;
+                }
+                isFactorysPassive = isPassive;
+            }
+            return new Inspection(inspector == null ? null : trustIn(inspector));
+        });
     }
 
     private Set<Object> trustIn(Object inspector) {
-        haveSessionsOwnInspectors = true;
+        mayRefuseHits = true;
         int slot = Math.floorMod(System.identityHashCode(inspector), MAX_INSPECTORS);
         Trust trust = trusts.get(slot);
         if (trust == null || !trust.inspector.refersTo(inspector)) {
@@ -87,11 +104,11 @@ public final class RewrittenTables {
                                 .anyMatch(each -> each.equals(SqlSources.ANY) || all.contains(each)));
     }
 
-    /** Returns false if the session has an inspector of its own, which has not seen the reader's SQL yet. The caller must then ask the database. */
+    /** Returns false if the session's inspector may rewrite the reader's SQL. The caller must then ask the database. */
     public boolean allowHit(SharedSessionContractImplementor session, Object reader) {
-        return !haveSessionsOwnInspectors
+        return !mayRefuseHits
                 || !(InspectorObserver.listenerOf(session) instanceof Inspection inspection)
-                || inspection.allowsHit(reader);
+                || inspection.allowsHit(session, reader);
     }
 
     /** Returns the normalized names that this instance has found itself. */
@@ -134,7 +151,7 @@ public final class RewrittenTables {
 
     /** Judges the statements of one session. */
     private final class Inspection implements InspectorObserver.Listener {
-        /** Null for the factory's inspector, which is trusted until it rewrites. */
+        /** Null for the factory's inspector, which is asked before each hit unless it is passive. */
         private final @Nullable Set<Object> trusted;
 
         /** The reader that has last been refused a hit, and whose SQL is therefore due. */
@@ -144,12 +161,20 @@ public final class RewrittenTables {
             this.trusted = trusted;
         }
 
-        boolean allowsHit(Object reader) {
-            if (trusted == null || trusted.contains(reader)) {
+        boolean allowsHit(SharedSessionContractImplementor session, Object reader) {
+            if (trusted == null ? Boolean.TRUE.equals(isFactorysPassive) : trusted.contains(reader)) {
                 return true;
             }
-            refused = reader;
-            return false;
+            String select = reader instanceof Role role ? selects.get(role) : reader.toString();
+            if (trusted != null || select == null) {
+                refused = reader;
+                return false;
+            }
+            Object due = refused; // a preview is not its select
+            refused = null;
+            boolean isRewritten = InspectorObserver.wouldRewrite(session, select);
+            refused = due;
+            return !isRewritten;
         }
 
         @Override
@@ -164,13 +189,21 @@ public final class RewrittenTables {
                 if (own.addAll(tables)) {
                     onRewrite.run();
                 }
-            } else if (reader != null && trusted != null && isSelectOf(reader, original)) {
+            } else if (reader != null && isSelectOf(reader, original)) {
+                remember(reader, original);
+            }
+            return rewrite != SqlRewrite.NONE;
+        }
+
+        private void remember(Object reader, String select) {
+            if (trusted != null) {
                 if (trusted.size() > MAX_NAMES) {
                     trusted.clear();
                 }
                 trusted.add(reader);
+            } else if (reader instanceof Role role) {
+                selects.put(role, select);
             }
-            return rewrite != SqlRewrite.NONE;
         }
 
         private boolean isSelectOf(Object reader, String sql) {

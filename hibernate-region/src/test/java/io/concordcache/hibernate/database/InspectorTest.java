@@ -16,6 +16,7 @@ import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import jakarta.persistence.JoinColumn;
 import jakarta.persistence.OptimisticLockException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -108,7 +109,10 @@ class InspectorTest extends LibraryFixture {
     }
 
     private SessionFactory node() {
-        StatementInspector inspector = sql -> current.inspect(sql);
+        return node(sql -> current.inspect(sql));
+    }
+
+    private SessionFactory node(StatementInspector inspector) {
         return newFactory(
                 prefix,
                 Map.of("hibernate.session_factory.statement_inspector", inspector),
@@ -154,6 +158,88 @@ class InspectorTest extends LibraryFixture {
         assertCaches(VISITS, 0);
         assertThat(CacheReport.of(reader).toString()).contains("bypassed-visibility");
         assertThat(logged("StatementInspector")).isNotEmpty().noneMatch(line -> line.contains("visitor"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("reads")
+    void theFirstCallerWhoseSelectIsRewrittenGetsNoHit(Read read) {
+        assertCaches(read.work, read.plain);
+
+        current = TO_ARCHIVE;
+
+        assertThat(reader.fromTransaction(read.work::apply)).isEqualTo(read.archived);
+    }
+
+    @Test
+    void aRewriteOfOnlyTheNextStatementIsNotLost() {
+        assertCaches(PRICE, 10);
+
+        current = sql -> {
+            current = next -> next;
+            return TO_ARCHIVE.inspect(sql);
+        };
+
+        assertThat(reader.fromTransaction(PRICE::apply)).isEqualTo(5);
+    }
+
+    /** Returns its argument in each of the usual ways. */
+    @SuppressWarnings("serial")
+    private static class Recorder implements StatementInspector {
+        final List<String> statements = new ArrayList<>();
+
+        @Override
+        public String inspect(String sql) {
+            synchronized (statements) {
+                if (!sql.startsWith("select")) {
+                    return null;
+                }
+                statements.add(sql.strip());
+                return sql;
+            }
+        }
+    }
+
+    @Test
+    @SuppressWarnings("serial")
+    void anInspectorThatOnlyRecordsSeesNoHit() {
+        Recorder recorder = new Recorder() {};
+        StatementInspector lambda = sql -> {
+            recorder.statements.add(sql);
+            return sql;
+        };
+        for (StatementInspector each : List.of(recorder, recorder::inspect, lambda)) {
+            reader.close();
+            reader = node(each);
+            assertCaches(PRICE, 10);
+            recorder.statements.clear();
+
+            assertThat(reader.fromTransaction(PRICE::apply)).isEqualTo(10);
+
+            assertThat(recorder.statements).isEmpty();
+        }
+    }
+
+    @Test
+    void anInspectorThatMayReturnAnotherTextIsAsked() {
+        boolean[] isArchive = {false};
+        StatementInspector choosing = sql -> isArchive[0] ? TO_ARCHIVE.inspect(sql) : sql;
+        StatementInspector assigning = sql -> {
+            if (isArchive[0]) {
+                sql = TO_ARCHIVE.inspect(sql);
+            }
+            return sql;
+        };
+        for (StatementInspector each : List.of(choosing, assigning)) {
+            isArchive[0] = false;
+            prefix = UUID.randomUUID().toString();
+            reader.close();
+            reader = node(each);
+            assertCaches(PRICE, 10);
+
+            isArchive[0] = true;
+
+            assertThat(reader.fromTransaction(PRICE::apply)).isEqualTo(5);
+        }
     }
 
     private void assertAnswersDiffer(SessionFactory node, Read read) {
@@ -254,9 +340,12 @@ class InspectorTest extends LibraryFixture {
     @Test
     void aHitFromBeforeTheFirstRewriteIsNotWrittenBack() {
         assertCaches(PRICE, 10);
-        current = TO_ARCHIVE;
+        assertThat(writer.fromTransaction(PRICE::apply)).isEqualTo(10);
 
-        assertThatThrownBy(() -> write(session -> session.find(Item.class, 1L).price++))
+        assertThatThrownBy(() -> write(session -> {
+                    session.find(Item.class, 1L).price++;
+                    current = TO_ARCHIVE;
+                }))
                 .satisfiesAnyOf(
                         failure -> assertThat(failure).isInstanceOf(OptimisticLockException.class),
                         failure -> assertThat(failure).hasCauseInstanceOf(OptimisticLockException.class));

@@ -37,12 +37,20 @@ public final class InspectorObserver implements Proxies.Advice {
         boolean isRewritten(String original, String inspected);
     }
 
+    /** What the inspector has made of a statement that has not been prepared. */
+    private record Preview(String original, String inspected, boolean isRewritten) {}
+
     private final JdbcSessionContext context;
+    private final StatementInspector application;
     private final Listener listener;
     private boolean hasRewritten;
 
-    private InspectorObserver(JdbcSessionContext context, Listener listener) {
+    /** The latest since the last statement. */
+    private @Nullable Preview preview;
+
+    private InspectorObserver(JdbcSessionContext context, StatementInspector application, Listener listener) {
         this.context = context;
+        this.application = application;
         this.listener = listener;
     }
 
@@ -62,7 +70,8 @@ public final class InspectorObserver implements Proxies.Advice {
                         .getClass()
                         .getName()
                         .equals("org.hibernate.resource.jdbc.internal.EmptyStatementInspector")) {
-            var observer = new InspectorObserver(context, listeners.apply(isFactorys ? null : originOf(inspector)));
+            var observer =
+                    new InspectorObserver(context, inspector, listeners.apply(isFactorys ? null : originOf(inspector)));
             JdbcCoordinator coordinator = (JdbcCoordinator) Proxies.targetOf(owner.getJdbcCoordinator());
             var _ = coordinator.getStatementPreparer(); // both are created on demand
             var _ = coordinator.getMutationStatementPreparer();
@@ -96,6 +105,37 @@ public final class InspectorObserver implements Proxies.Advice {
         return of(session) instanceof InspectorObserver observer ? observer.listener : null;
     }
 
+    /** Shows a select to the inspector and the listener without running it. Returns true also if the inspector throws, as it then will for the statement. */
+    public static boolean wouldRewrite(SharedSessionContractImplementor session, String sql) {
+        return of(session) instanceof InspectorObserver observer && observer.wouldRewrite(sql);
+    }
+
+    private boolean wouldRewrite(String sql) {
+        Preview last = preview;
+        String inspected;
+        try {
+            inspected = Objects.requireNonNullElse(application.inspect(sql), sql);
+        } catch (RuntimeException _) {
+            return true;
+        }
+        if (last == null || !last.original.equals(sql) || !last.inspected.equals(inspected)) {
+            last = new Preview(sql, inspected, listener.isRewritten(sql, inspected));
+            preview = last;
+        }
+        return last.isRewritten;
+    }
+
+    /** Reuses the rewrite that has just refused a hit, because an inspector may rewrite only the next statement that it sees. */
+    private String inspect(StatementInspector inspector, String sql) {
+        Preview last = preview;
+        preview = null;
+        if (last != null && last.isRewritten && last.original.equals(sql)) {
+            SqlObserver.report(inspector, last.inspected);
+            return last.inspected;
+        }
+        return Objects.requireNonNullElse(inspector.inspect(sql), sql);
+    }
+
     /** Returns whether the statement that is being prepared does something else than Hibernate expects. */
     static boolean hasRewritten(SharedSessionContractImplementor session) {
         return of(session) instanceof InspectorObserver observer && observer.hasRewritten;
@@ -106,7 +146,7 @@ public final class InspectorObserver implements Proxies.Advice {
     public @Nullable Object around(String method, Object[] arguments, Proxies.Invocation invocation) throws Throwable {
         StatementInspector inspector = context.getStatementInspector();
         StatementInspector observing = sql -> {
-            String inspected = Objects.requireNonNullElse(inspector.inspect(sql), sql);
+            String inspected = inspect(inspector, sql);
             hasRewritten = listener.isRewritten(sql, inspected);
             return inspected;
         };

@@ -32,6 +32,13 @@ public final class SqlObserver implements StatementInspector {
         return inspector instanceof SqlObserver observer ? observer.inspector : inspector;
     }
 
+    /** Reports a statement that the application's inspector has seen earlier. */
+    static void report(StatementInspector inspector, String inspected) {
+        if (inspector instanceof SqlObserver observer) {
+            observer.listener.accept(inspected);
+        }
+    }
+
     @Override
     public String inspect(String sql) {
         String inspected = Objects.requireNonNullElse(inspector.inspect(sql), sql);
