@@ -29,6 +29,8 @@ import org.junit.jupiter.api.Test;
 /** Tests multi-tenancy with a database per tenant and with a discriminator column. */
 @Tag("each-version")
 class TenantsTest {
+    private static final String PROVIDER = "hibernate.multi_tenant_connection_provider";
+
     private final LocalStore store = new LocalStore(System::currentTimeMillis);
     private SessionFactory a;
     private SessionFactory b;
@@ -51,8 +53,7 @@ class TenantsTest {
         }
     }
 
-    private static final class DatabaseOfTenant extends NonWrappingService
-            implements MultiTenantConnectionProvider<String> {
+    private static class DatabaseOfTenant extends NonWrappingService implements MultiTenantConnectionProvider<String> {
         private static final long serialVersionUID = 1;
 
         private final String name = UUID.randomUUID().toString();
@@ -83,15 +84,40 @@ class TenantsTest {
         }
     }
 
+    /** The tenants x and y have their own orders, and find the items in a schema that they share. */
+    private static final class SchemaOfTenant extends DatabaseOfTenant {
+        private static final long serialVersionUID = 1;
+
+        SchemaOfTenant() throws SQLException {
+            try (Connection connection = super.getConnection("")) {
+                createSchema(connection);
+                connection.createStatement().execute("""
+                        drop table purchase; create schema x; create schema y;
+                        create table x.purchase (id bigint primary key, number varchar(255) unique);
+                        create table y.purchase (id bigint primary key, number varchar(255) unique);
+                        insert into x.purchase values (1, 'A'); insert into y.purchase values (1, 'B');
+                        insert into Item (id, name) values (1, 'old')""");
+            }
+        }
+
+        @Override
+        public Connection getConnection(String tenant) throws SQLException {
+            Connection connection = super.getConnection("");
+            connection.createStatement().execute("set schema " + tenant + "; set schema_search_path public");
+            return connection;
+        }
+    }
+
     private void open(boolean databases, Class<?>... entities) {
+        open(databases ? Map.of(PROVIDER, new DatabaseOfTenant()) : Map.of(), entities);
+    }
+
+    private void open(Map<String, ?> own, Class<?>... entities) {
         Databases database = new Databases();
-        Map<String, Object> settings = new HashMap<>();
+        Map<String, Object> settings = new HashMap<>(own);
         settings.put("hibernate.cache.region.factory_class", "concord");
         settings.put("hibernate.cache.concord.store", store);
         settings.put("hibernate.tenant_identifier_resolver", new Resolver());
-        if (databases) {
-            settings.put("hibernate.multi_tenant_connection_provider", new DatabaseOfTenant());
-        }
         a = database.open(settings, entities);
         b = database.open(settings, entities);
     }
@@ -185,6 +211,23 @@ class TenantsTest {
         write(a, "y", session -> session.remove(session.find(Item.class, 1L)));
         assertThat(name(b, "y")).isEqualTo("none");
         assertThat(name(b, "x")).isEqualTo("new");
+    }
+
+    @Test
+    void aWriteToATableInOneSchemaReachesAllTenants() throws SQLException {
+        open(Map.of(PROVIDER, new SchemaOfTenant(), "hibernate.hbm2ddl.auto", "none"), Item.class, Order.class);
+        Runnable order = () -> read(b, "y", session -> session.find(Order.class, 1L));
+        order.run();
+        assertThat(name(b, "y")).isEqualTo("old");
+        assertThat(selects(b, () -> name(b, "y"))).isZero();
+
+        write(a, "x", session -> {
+            session.find(Item.class, 1L).name = "new";
+            session.remove(session.find(Order.class, 1L));
+        });
+
+        assertThat(name(b, "y")).isEqualTo("new");
+        assertThat(selects(b, order)).isZero();
     }
 
     @Test

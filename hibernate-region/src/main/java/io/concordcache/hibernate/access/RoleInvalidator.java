@@ -177,7 +177,7 @@ public final class RoleInvalidator {
 
     private boolean isShared(SharedSessionContractImplementor session) {
         return ((session.getTenantIdentifierValue() != null || hasTenants)
-                        && !context.mapping().isPerTenant(role))
+                        && !context.database().roles().isPerTenant(role))
                 || TransactionSync.of(session).isRootTenant();
     }
 }

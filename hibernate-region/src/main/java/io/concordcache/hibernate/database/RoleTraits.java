@@ -5,6 +5,7 @@ import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Dependency;
 import io.concordcache.hibernate.mapping.KeyEquality;
 import io.concordcache.hibernate.mapping.Role;
+import io.concordcache.hibernate.mapping.SqlInputs;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.mapping.ViewGraph;
 import java.util.HashMap;
@@ -12,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.metamodel.mapping.ModelPart;
 import org.hibernate.persister.entity.EntityPersister;
@@ -22,17 +24,23 @@ public final class RoleTraits {
     private final Set<Role> setOnInsert = new HashSet<>();
     private final Set<Role> setOnUpdate = new HashSet<>();
     private final Set<Role> onWrittenViews = new HashSet<>();
+    private final Set<Role> sharedByTenants = new HashSet<>();
 
+    private final CacheMapping mapping;
     private final UnconstrainedReferences unconstrained;
     private final boolean hasTableWithoutTransactions;
 
     RoleTraits(DatabaseSchema schema, CacheMapping mapping, ViewGraph views, SessionFactoryImplementor factory) {
+        this.mapping = mapping;
         unconstrained = new UnconstrainedReferences(schema, factory.getMappingMetamodel());
         WriteCatalog writes = schema.writes();
         hasTableWithoutTransactions = writes != null
                 && schema.traits().keySet().stream()
                         .anyMatch(table -> writes.relation("", table) instanceof WriteCatalog.Relation relation
                                 && relation.traits().contains(WriteCatalog.Trait.COMMITS_AT_ONCE));
+        if (writes != null) {
+            findSharedTables(new InputWalk.Database(writes.reads(), mapping, schema.unknownTables(), true));
+        }
         views.graph().tables().stream()
                 .flatMap(table -> views.graph().dependenciesOn(table).stream())
                 .filter(each -> each.use() == Dependency.Use.VIEW)
@@ -47,6 +55,37 @@ public final class RoleTraits {
                                 traits,
                                 factory.getMappingMetamodel()
                                         .getEntityDescriptor(each.role().name()))));
+    }
+
+    /** If some table exists in several schemas, one that exists only once is shared through the search path, a view or a synonym. */
+    private void findSharedTables(InputWalk.Database database) {
+        Map<SqlInputs.Name, Long> copies = new HashMap<>();
+        mapping.tablesOfTenants()
+                .values()
+                .forEach(table -> copies.computeIfAbsent(table, _ -> copiesOf(table, database)));
+        if (copies.values().stream().anyMatch(count -> count > 1)) {
+            mapping.tablesOfTenants().forEach((role, table) -> {
+                if (copies.getOrDefault(table, 0L) == 1) {
+                    sharedByTenants.add(role);
+                }
+            });
+        }
+    }
+
+    /** Returns in how many schemas the most frequent of the base tables behind a name exists. */
+    private static long copiesOf(SqlInputs.Name name, InputWalk.Database database) {
+        return new InputWalk(SqlInputs.ofRelation(name), database)
+                .relations().stream()
+                        .filter(relation -> !relation.isView())
+                        .collect(Collectors.groupingBy(ReadCatalog.Relation::name, Collectors.counting()))
+                        .values()
+                        .stream()
+                        .reduce(0L, Math::max);
+    }
+
+    /** Refines {@link CacheMapping#isPerTenant} by the schemas in which the role's table exists. */
+    public boolean isPerTenant(Role role) {
+        return mapping.isPerTenant(role) && !sharedByTenants.contains(role);
     }
 
     private void add(Dependency row, DatabaseSchema.Traits table, EntityPersister entity) {

@@ -41,6 +41,7 @@ public final class CacheMapping {
     private final Map<String, Set<String>> collectionColumns = new HashMap<>();
     private final Set<String> fullyUpdated = new HashSet<>();
     private final Set<Role> perTenant = new HashSet<>();
+    private final Map<Role, SqlInputs.Name> tablesOfTenants = new HashMap<>();
     private final Map<String, String> customLoaders = new HashMap<>();
     private final Set<String> joinColumnLists = new HashSet<>();
     private final Set<String> withSnapshots = new HashSet<>();
@@ -76,17 +77,21 @@ public final class CacheMapping {
             if (root.getLoaderName() != null) {
                 customLoaders.put(root.getEntityName(), Bindings.loader(metadata, root.getLoaderName()));
             }
-            add(new Role(Role.Kind.ENTITY, root.getEntityName()), describer.ofEntity(root), isPerTenant.test(root));
+            add(new Role(Role.Kind.ENTITY, root.getEntityName()), describer.ofEntity(root), root, isPerTenant, factory);
             add(
                     new Role(Role.Kind.NATURAL_ID, root.getEntityName()),
                     describer.ofNaturalId(root),
-                    isPerTenant.test(root));
+                    root,
+                    isPerTenant,
+                    factory);
         });
         for (Collection each : metadata.getCollectionBindings()) {
             add(
                     new Role(Role.Kind.COLLECTION, each.getRole()),
                     describer.ofCollection(each),
-                    isPerTenant.test(each.getOwner()));
+                    each.getOwner(),
+                    isPerTenant,
+                    factory);
             if (each.getLoaderName() != null) {
                 customLoaders.put(each.getRole(), Bindings.loader(metadata, each.getLoaderName()));
             }
@@ -216,19 +221,34 @@ public final class CacheMapping {
                 .collect(Collectors.toSet());
     }
 
-    private void add(Role role, String signature, boolean isPerTenant) {
+    private void add(
+            Role role,
+            String signature,
+            PersistentClass owner,
+            Predicate<PersistentClass> isPerTenant,
+            SessionFactoryImplementor factory) {
         signatures.put(role, role.kind() + signature);
-        if (isPerTenant) {
+        if (isPerTenant.test(owner)) {
             perTenant.add(role);
+            if (hasSchemaPerTenant(factory) && owner.getRootTable().isPhysicalTable()) {
+                tablesOfTenants.put(
+                        role,
+                        SqlInputs.Name.of(
+                                owner.getRootTable().getQualifiedTableName().render()));
+            }
         }
+    }
+
+    private static boolean hasSchemaPerTenant(SessionFactoryImplementor factory) {
+        return factory.getSessionFactoryOptions().isMultiTenancyEnabled()
+                && !factory.getDefinedFilterNames().contains(TENANT_FILTER);
     }
 
     /** With a schema per tenant, shared tables are those that name their schema while others do not. */
     private static Predicate<PersistentClass> perTenantRule(Metadata metadata, SessionFactoryImplementor factory) {
         Predicate<PersistentClass> isQualified = entity -> entity.getRootTable().getSchema() != null
                 || entity.getRootTable().getCatalog() != null;
-        if (factory.getSessionFactoryOptions().isMultiTenancyEnabled()
-                && !factory.getDefinedFilterNames().contains(TENANT_FILTER)) {
+        if (hasSchemaPerTenant(factory)) {
             return Bindings.roots(metadata).allMatch(isQualified) ? entity -> true : isQualified.negate();
         }
         return entity -> ModelInternals.tenantAttribute(
@@ -270,9 +290,14 @@ public final class CacheMapping {
         return querySignature;
     }
 
-    /** Returns whether each row of the role belongs to one tenant. Other rows are cached once for each tenant that reads them. */
+    /** Returns whether the mapping gives each row of the role to one tenant. Other rows are cached once for each tenant that reads them. */
     public boolean isPerTenant(Role role) {
         return perTenant.contains(role);
+    }
+
+    /** Returns the root table of each role that counts as one tenant's only because each tenant has its own schema or database. */
+    public Map<Role, SqlInputs.Name> tablesOfTenants() {
+        return Collections.unmodifiableMap(tablesOfTenants);
     }
 
     /** Returns the SQL of the role's custom loader, or null if Hibernate generates it. */

@@ -60,9 +60,9 @@ record WriteContext(
 
     /** Returns whether the write may change a role's entries for other tenants, whose rows the session may not see. */
     boolean crossesTenants(Role role) {
-        return cache.mapping().isPerTenant(role)
+        return cache.database().roles().isPerTenant(role)
                 && !role.name().equals(writer.name())
-                && !cache.mapping().isPerTenant(writer);
+                && !cache.database().roles().isPerTenant(writer);
     }
 
     /** Returns the disassembled identifier for the values of a role's key columns. */
