@@ -20,6 +20,9 @@ public record Fingerprint(@Nullable String primary, Map<String, Long> parts) {
     /** Is followed by the name of the table or view that has the triggers, rules or cascades. Routines and migrations have none. */
     static final String ANY_TABLE = "*";
 
+    /** Names the part for the database roles and schemas that the user can reach. It outdates nothing, and differs between users. */
+    private static final String ACCESS = "";
+
     /**
      * Returns whether entries may have become stale since an earlier fingerprint. Nothing can have been cached from a new table.
      *
@@ -35,7 +38,9 @@ public record Fingerprint(@Nullable String primary, Map<String, Long> parts) {
 
     /** Returns a short text that is equal on all instances that see the same state, whatever they map. */
     public String digest() {
-        return UUID.nameUUIDFromBytes((primary + "|" + new TreeMap<>(parts)).getBytes(StandardCharsets.UTF_8))
+        Map<String, Long> common = new TreeMap<>(parts);
+        common.remove(ACCESS);
+        return UUID.nameUUIDFromBytes((primary + "|" + common).getBytes(StandardCharsets.UTF_8))
                 .toString();
     }
 }

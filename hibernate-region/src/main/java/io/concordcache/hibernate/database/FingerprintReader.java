@@ -59,6 +59,8 @@ public enum FingerprintReader {
                       union all select '*', concat_ws(',', oid, proname, provolatile, prosecdef, proconfig,
                           case when prosrc = '' then xmin::text else prosrc end)
                         from pg_catalog.pg_proc where pronamespace in (select oid from n)
+                      union all select '', concat_ws(',', oid, nspacl) from pg_catalog.pg_namespace where oid in (select oid from n) and nspacl is not null
+                      union all select '', concat_ws(',', oid, rolsuper, rolbypassrls) from pg_catalog.pg_roles where pg_has_role(session_user, oid, 'member')
                     ) parts group by name""")),
 
     /** The high bits of {@code uuid_short} are the server's id and start time. Unlike the uptime, it reads no table, and so begins no transaction. */

@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.hibernate.tool.schema.Action;
 import org.jspecify.annotations.Nullable;
@@ -22,10 +23,18 @@ import org.jspecify.annotations.Nullable;
 final class PostgresqlSystemCatalog implements Catalog {
     static final int FIRST_VERSION = 12;
 
-    /** The cast shortens a long name as the parser does. */
+    /** The cast shortens a long name as the parser does. If the first parameter is true, it also finds the schemas that only SET ROLE can open. */
     private static final String TABLES = """
+            with actor as materialized (
+                select oid from pg_catalog.pg_roles
+                where ? and rolname !~ '^pg_' and pg_has_role(session_user, oid,
+                    case when current_setting('server_version_num')::int < 160000 then 'member' else 'set' end))
             select w.position, c.oid, n.nspname, c.relkind = 'v', has_schema_privilege(n.oid, 'usage'),
-                   has_table_privilege(c.oid, 'select') and not c.relrowsecurity, c.relname
+                   has_table_privilege(c.oid, 'select') and not c.relrowsecurity, c.relname,
+                   has_schema_privilege(n.oid, 'usage') or n.oid in (
+                       select s.oid from pg_catalog.pg_namespace s where exists (select from actor where has_schema_privilege(actor.oid, s.oid, 'usage'))),
+                   array(select attname::text from pg_catalog.pg_attribute
+                         where exists (select from actor) and attrelid = c.oid and attnum > 0 and not attisdropped)
             from unnest(?::text[], ?::text[]) with ordinality w(nspname, relname, position)
             join pg_catalog.pg_class c on c.relname = w.relname::name
             join pg_catalog.pg_namespace n on n.oid = c.relnamespace and (w.nspname is null or n.nspname = w.nspname::name)
@@ -119,8 +128,27 @@ final class PostgresqlSystemCatalog implements Catalog {
                          and exists (select from unnest(p.polroles) g where g = 0 or pg_has_role(r.oid, g, 'usage'))) is not true)
             """;
 
-    /** @param index that of the wanted table */
-    private record Relation(int index, long oid, String schema, boolean isView, boolean isUsable, boolean isReadable) {}
+    /**
+     * A table or view with a wanted name.
+     *
+     * @param index that of the wanted table
+     * @param isReachable whether its schema is usable by any role that the connection can change to
+     * @param columns empty if each tenant may have its own search path
+     */
+    private record Relation(
+            int index,
+            long oid,
+            String schema,
+            boolean isView,
+            boolean isUsable,
+            boolean isReadable,
+            boolean isReachable,
+            Set<String> columns) {
+        /** Returns whether it can be a tenant's copy of a table, which may lag by some migrations. */
+        boolean resembles(Relation table) {
+            return 2 * table.columns.stream().filter(columns::contains).count() > table.columns.size();
+        }
+    }
 
     private final Connection connection;
     private final @Nullable SearchPath path;
@@ -146,6 +174,7 @@ final class PostgresqlSystemCatalog implements Catalog {
                 connection,
                 TABLES,
                 List.of(
+                        path != null,
                         connection.createArrayOf(
                                 "text", names.stream().map(TableName::schema).toArray()),
                         connection.createArrayOf(
@@ -160,7 +189,9 @@ final class PostgresqlSystemCatalog implements Catalog {
                                     row.getString(3),
                                     row.getBoolean(4),
                                     row.getBoolean(5),
-                                    row.getBoolean(6)));
+                                    row.getBoolean(6),
+                                    row.getBoolean(8),
+                                    Set.of((String[]) row.getArray(9).getArray())));
                 });
         List<Relation> detailed = new ArrayList<>();
         found.forEach((index, candidates) -> {
@@ -201,12 +232,16 @@ final class PostgresqlSystemCatalog implements Catalog {
         if (name.schema() != null || path == null) {
             return candidates;
         }
-        candidates.forEach(each -> table.schemas.add(each.schema));
-        String home = path.resolve(table.schemas);
+        String home = path.resolve(candidates.stream().map(Relation::schema).collect(Collectors.toSet()));
         table.isOutsidePath = home == null;
-        return candidates.stream()
+        List<Relation> chosen = candidates.stream()
                 .filter(each -> home == null || each.schema.equals(home))
                 .toList();
+        chosen.forEach(each -> table.schemas.add(each.schema));
+        all.stream()
+                .filter(each -> each.isReachable && each.resembles(chosen.getFirst()))
+                .forEach(each -> table.schemas.add(each.schema));
+        return chosen;
     }
 
     private static void addColumn(TableDescription table, ResultSet row) throws SQLException {

@@ -8,13 +8,11 @@ import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.mapping.SqlNames;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -36,7 +34,7 @@ public final class RowVisibility {
             + "row-level-security=ignore if all sessions see the same rows";
     private static final int MAX_QUERIES = 2_000;
 
-    /** Asking for the search path costs a round trip, so after this many statements it happens at intervals. */
+    /** Asking for the database role costs a round trip, so after this many statements it happens at intervals. */
     private static final int FIRST_SAMPLES = 32;
 
     private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -45,20 +43,16 @@ public final class RowVisibility {
      * The verdicts for one schema.
      *
      * @param differing the tables whose rows depend on the connection
-     * @param duplicated the schemas of the other unqualified tables that exist in several
      */
     private record State(
             DatabaseSchema schema,
             InputAnalysis inputs,
             Set<String> differing,
-            Map<String, Set<String>> duplicated,
             Map<Role, Boolean> roles,
             Map<String, Boolean> queries) {
-        /** Returns whether another search path or role than the pool's might see other rows of a table that counts as shared. */
+        /** Returns whether another database role than the pool's might see other rows of a table that counts as shared. */
         boolean isInDoubt(String table) {
-            return !differing.contains(table)
-                    && (duplicated.containsKey(table)
-                            || schema.unreadableTables().contains(SqlNames.normalize(table)));
+            return !differing.contains(table) && schema.unreadableTables().contains(SqlNames.normalize(table));
         }
 
         boolean sharesAll() {
@@ -73,11 +67,9 @@ public final class RowVisibility {
     }
 
     private final CacheMapping mapping;
-    private final Set<SearchPath> paths = ConcurrentHashMap.newKeySet();
     private final Set<String> reported = ConcurrentHashMap.newKeySet();
     private final Set<String> users = ConcurrentHashMap.newKeySet();
     private final Set<String> restrictedForUsers = ConcurrentHashMap.newKeySet();
-    private boolean hasReportedDuplicates;
     private final AtomicLong samples = new AtomicLong();
     private volatile long nextSampleNanos = System.nanoTime();
     private final AtomicBoolean hasSwitched = new AtomicBoolean();
@@ -175,17 +167,17 @@ public final class RowVisibility {
             return;
         }
         Set<String> differing = new HashSet<>();
-        Map<String, Set<String>> duplicated = new HashMap<>();
         schema.traits().forEach((table, traits) -> {
             Set<String> schemas = traits.schemas();
-            if ((!schemas.isEmpty() && pool.resolve(schemas) == null)
-                    || paths.stream().anyMatch(path -> leadsElsewhere(path, schemas))) {
+            // A pool's hook can set another search path for any caller, and a hit takes no connection that would show
+            // it.
+            if (schemas.size() > 1 || (!schemas.isEmpty() && pool.resolve(schemas) == null)) {
                 differing.add(table);
-            } else if (schemas.size() > 1) {
-                duplicated.put(table, schemas);
             }
         });
-        report(differing.stream(), "the schema that has them depends on the connection's search_path");
+        report(
+                differing.stream(),
+                "they exist in several schemas or outside the search_path, so that connections may find different ones");
         reportRestricted(
                 Stream.concat(
                         mapping.cachedRoles().stream().flatMap(role -> inputs.of(role).sources().stream()),
@@ -197,25 +189,14 @@ public final class RowVisibility {
         if (before != null && !before.schema.equals(schema)) {
             users.clear(); // new tables may have policies for them
         }
-        if (!duplicated.isEmpty() && !hasReportedDuplicates) {
-            hasReportedDuplicates = true;
-            LOG.warn(
-                    "The tables {} exist in several schemas. If sessions choose among them by search_path, they can get each other's rows until the cache notices. {}",
-                    new TreeSet<>(duplicated.keySet()),
-                    REMEDY);
-        }
-        state = new State(schema, inputs, differing, duplicated, new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
+        state = new State(schema, inputs, differing, new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
     }
 
-    /**
-     * A table in several schemas may belong to other applications. It belongs to tenants if a session's search path finds another one than the pool's.
-     * Likewise, a session may have a role that was created or granted after the schema was read, and to which policies apply.
-     */
+    /** A session may have a database role that was created or granted after the schema was read, and to which policies apply. */
     void beforeRead(Set<String> spaces, SharedSessionContractImplementor session) {
         State known = state;
         if (known == null
-                || (known.duplicated.isEmpty()
-                        && known.schema.unreadableTables().isEmpty())
+                || known.schema.unreadableTables().isEmpty()
                 || spaces.stream().map(SqlNames::qualified).noneMatch(known::isInDoubt)
                 || (samples.incrementAndGet() > FIRST_SAMPLES && System.nanoTime() - nextSampleNanos < 0)) {
             return;
@@ -224,12 +205,10 @@ public final class RowVisibility {
         sample(session);
     }
 
-    /** Asks for the session's search path and role, unless no table depends on them. */
+    /** Asks for the session's database role, unless no table depends on it. */
     public void sample(SharedSessionContractImplementor session) {
         State known = state;
-        if (known == null
-                || Stream.concat(known.duplicated.keySet().stream(), known.schema.unreadableTables().stream())
-                        .noneMatch(known::isInDoubt)) {
+        if (known == null || known.schema.unreadableTables().stream().noneMatch(known::isInDoubt)) {
             return;
         }
         try {
@@ -242,23 +221,14 @@ public final class RowVisibility {
                 refresh();
                 users.add(path.user());
             }
-            if (known.duplicated.values().stream().anyMatch(schemas -> leadsElsewhere(path, schemas))) {
-                paths.add(path);
-                refresh();
-            }
         } catch (SQLException | RuntimeException e) {
-            LOG.debug("Cannot read the search path", e);
+            LOG.debug("Cannot read the database role", e);
         }
     }
 
     private synchronized void refresh() {
         State known = Objects.requireNonNull(state);
         update(known.schema, known.inputs);
-    }
-
-    private boolean leadsElsewhere(SearchPath path, Set<String> schemas) {
-        return !Objects.equals(
-                path.resolve(schemas), Objects.requireNonNull(poolPath).resolve(schemas));
     }
 
     private void reportRestricted(Stream<String> tables, DatabaseSchema schema) {

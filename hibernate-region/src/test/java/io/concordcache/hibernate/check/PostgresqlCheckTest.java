@@ -49,7 +49,6 @@ class PostgresqlCheckTest extends ServerCheckContract {
 
     @Test
     void aSwitchInsideARoutinePrecedesTheTenantsFirstRead() {
-        createTenant();
         elsewhere(
                 "create function enter(t text) returns void language plpgsql as $$ begin perform set_config('search_path', t, true); end $$",
                 "create function log_in(t text) returns void language sql as 'select enter(t)'",
@@ -57,6 +56,7 @@ class PostgresqlCheckTest extends ServerCheckContract {
         SessionFactory instance = start();
         execute(instance, "select promote('x')");
         awaitHits(instance, 100);
+        createTenant();
 
         instance.inTransaction(session -> {
             session.createNativeQuery("select 1 from log_in('other')", Object.class)

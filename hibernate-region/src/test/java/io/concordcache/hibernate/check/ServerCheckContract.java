@@ -208,9 +208,9 @@ abstract class ServerCheckContract extends RestartContract {
     /** W9. */
     @Test
     void aSwitchBySqlPrecedesTheTenantsFirstRead() throws IOException {
-        String sql = createTenant();
         SessionFactory instance = start();
         awaitHits(instance, 100);
+        String sql = createTenant(); // PostgreSQL's catalog would otherwise show it at startup
         instance.inTransaction(session -> {
             execute(session, sql);
             assertThat(balances(session)).containsOnly(7);

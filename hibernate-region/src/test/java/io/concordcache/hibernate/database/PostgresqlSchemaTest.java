@@ -17,16 +17,19 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
+import org.hibernate.fixture.ListedProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -189,7 +192,8 @@ class PostgresqlSchemaTest extends SchemaContract {
                 "alter user clerk bypassrls",
                 "create policy everything on note to clerk using (true)",
                 "alter table note rename to base; create view note as table base",
-                "create schema other; alter table note set schema other; create table note as table other.note"
+                "create schema other; alter table note set schema other; create table note as table other.note;"
+                        + " revoke usage on schema other from clerk"
             })
     void thePolicyDoesNotApply(String change) {
         admin(SECURED, change);
@@ -273,6 +277,77 @@ class PostgresqlSchemaTest extends SchemaContract {
 
         assertThat(with("search_path", "a", PostgresqlSchemaTest::countNotes)).containsOnly(1);
         assertThat(with("search_path", other, PostgresqlSchemaTest::countNotes)).containsOnly(0);
+    }
+
+    /** Stands for the hook of a pool, which runs before Concord sees the connection. */
+    private void openBelowPool(AtomicReference<String> hook) {
+        ListedProvider provider = new ListedProvider() {
+            @Override
+            protected Connection connect() throws SQLException {
+                Connection connection = DriverManager.getConnection(url);
+                try (Statement statement = connection.createStatement()) {
+                    statement.execute(hook.get());
+                }
+                return connection;
+            }
+
+            @Override
+            public void closeConnection(Connection connection) throws SQLException {
+                connection.close();
+            }
+
+            @Override
+            public boolean supportsAggressiveRelease() {
+                return false;
+            }
+        };
+        open(Map.of("hibernate.connection.provider_class", provider), Note.class, Folder.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"pool, set search_path = guest", "guest, set role guest"})
+    void aSwitchBelowThePoolGetsNoRowsOfAnotherSchema(String owner, String sql) {
+        createRoles("alter table note disable row level security; alter user pool noinherit; grant guest to pool");
+        admin(
+                FOLDER,
+                "insert into folder values (1)",
+                withRoles("grant select on folder to pool; create schema guest authorization " + owner),
+                withRoles("create table guest.note (like note); grant select on guest.note to " + owner));
+        AtomicReference<String> hook = new AtomicReference<>("reset role");
+        openBelowPool(hook);
+        assertThat(factory.fromTransaction(PostgresqlSchemaTest::countNotes)).containsOnly(1);
+        find(Folder.class, 1L);
+
+        hook.set(withRoles(sql));
+
+        assertThat(factory.fromTransaction(PostgresqlSchemaTest::countNotes)).containsOnly(0);
+        assertThat(Databases.selects(factory, () -> find(Folder.class, 1L))).isZero();
+    }
+
+    @Test
+    void aTableOfTheSameNameCostsNoHitIfItIsUnreachableOrHasOtherColumns() {
+        createRoles("alter table note disable row level security");
+        admin(withRoles("create schema guest authorization guest; create table guest.note (like note)"));
+        admin(withRoles("create schema audit authorization pool; create table audit.note (id bigint, event text)"));
+        open(Note.class);
+
+        assertNotesAreCached();
+    }
+
+    @Test
+    void aGrantMakesInstancesReadTheCatalogButKeepTheirEntries() throws SQLException {
+        createRoles("create schema guest");
+        try (Connection connection = DriverManager.getConnection(url)) {
+            for (String grant : List.of("grant guest to pool", "grant usage on schema guest to guest")) {
+                Fingerprint before = FingerprintReader.POSTGRESQL.read(connection);
+                admin(withRoles(grant));
+                Fingerprint after = FingerprintReader.POSTGRESQL.read(connection);
+
+                assertThat(after.parts()).isNotEqualTo(before.parts());
+                assertThat(after.outdates(before, Set.of("note"))).isFalse();
+                assertThat(after.digest()).isEqualTo(before.digest());
+            }
+        }
     }
 
     @ParameterizedTest

@@ -94,13 +94,13 @@ class PostgresqlIsolationTest extends ServerIsolationContract {
     @Test
     void aTenantThatJdbcSelectsGetsNoOtherTenantsHit() {
         String database = createDatabase();
+        open(database, Map.of());
+        warm(node);
+        assertThat(selects(session -> session.find(Note.class, 1L))).isZero();
         DatabaseServer.execute(
                 database,
                 "create schema tenant",
                 "create table tenant.Note as select 1::bigint id, 0 as version, 'own' as text");
-        open(database, Map.of());
-        warm(node);
-        assertThat(selects(session -> session.find(Note.class, 1L))).isZero();
 
         node.inTransaction(session -> {
             jdbc(session, "set local search_path = tenant");
