@@ -65,6 +65,7 @@ public final class DatabaseCheck implements AutoCloseable {
     private final PrimaryTracker primaries = new PrimaryTracker(this::onNewPrimary);
     private final HeldEverything held;
     private final EarlySwitches earlySwitches;
+    private final CacheClaim claim;
     private final Thread thread = DaemonThreads.newThread("concord-hibernate-check", this::run);
     private final AtomicLong schemaSignal = new AtomicLong();
     private final AtomicBoolean hasSwitched = new AtomicBoolean();
@@ -93,6 +94,7 @@ public final class DatabaseCheck implements AutoCloseable {
         probe = context.database();
         held = new HeldEverything(context.store(), cache);
         earlySwitches = new EarlySwitches(probe.visibility());
+        claim = new CacheClaim(context, primaries, isShared);
         watchesSwitches = context.settings().database().isEmpty()
                 && context.settings().visibility().rowLevelSecurity() == DatabaseSettings.Handling.RESPECT
                 && !CacheMapping.hasTenants(context.sessionFactory());
@@ -349,6 +351,13 @@ public final class DatabaseCheck implements AutoCloseable {
         if (isShared && identity != null) {
             peers = new Peers(context.store(), context.qualify(REGION), identity, new Peers.Listener() {
                 @Override
+                public void onJoin() {
+                    if (isPolled) {
+                        var _ = onUse(); // an idle instance may have missed a failover, and would contest the claim
+                    }
+                }
+
+                @Override
                 public void onSchemaChange(long version) {
                     synchronized (demands) {
                         demand(Demand.REREAD);
@@ -384,7 +393,7 @@ public final class DatabaseCheck implements AutoCloseable {
         Peers others = peers;
         boolean isEventful = !round.isEmpty();
         if (round.contains(Demand.JOIN)) {
-            join(others, round);
+            join(others, round, signal);
             round.remove(Demand.JOIN);
         } else if (others != null) {
             others.maintain();
@@ -400,6 +409,9 @@ public final class DatabaseCheck implements AutoCloseable {
                 schedule.onAnswer(began);
             });
         }
+        if (others != null && !claim.isGranted() && step == CheckSchedule.Step.COMPARE) {
+            claimAgain(others, round, signal);
+        }
         if (round.contains(Demand.CLEAR)) {
             cache.clear(cache.regions());
         }
@@ -414,18 +426,40 @@ public final class DatabaseCheck implements AutoCloseable {
     }
 
     /** Clears the regions that no running instance has watched. */
-    private void join(@Nullable Peers others, Set<Demand> round) {
+    private void join(@Nullable Peers others, Set<Demand> round, long signal) {
         String digest = Objects.requireNonNull(known).digest();
-        List<Presence> running = others == null ? List.of() : others.join();
+        List<Presence> running = others == null ? List.of() : joinWithClaim(others, signal);
+        if (claim.isContestedBy(running)) {
+            return;
+        }
         if (probe.identity() != null) {
             cache.clear(cache.regions().stream()
                     .filter(region -> !region.isNew()
                             && running.stream().noneMatch(each -> each.vouchesFor(region.cacheName(), digest)))
                     .toList());
         }
+        claim.grant();
         if (running.stream().anyMatch(each -> !each.digest().equals(digest))) {
             round.add(Demand.REPORT_CHANGE);
             demand(Demand.COMPARE); // this instance may have the older one
+        }
+    }
+
+    private List<Presence> joinWithClaim(Peers others, long signal) {
+        if (!claim.primaries().isEmpty()) {
+            publish(others, claim.primaries(), signal);
+        }
+        return others.join();
+    }
+
+    /** Asks without a claim first, because one in vain would keep out an instance that is starting on the other database. */
+    private void claimAgain(Peers others, Set<Demand> round, long signal) {
+        if (!claim.isContestedBy(others.join())
+                && !claim.isContestedBy(joinWithClaim(others, signal))
+                && others.isOpen()) {
+            demands.suspend();
+            round.add(Demand.CLEAR);
+            claim.grant();
         }
     }
 
@@ -481,13 +515,21 @@ public final class DatabaseCheck implements AutoCloseable {
                 .collect(Collectors.toSet());
     }
 
-    private void tell(Peers others, Set<Demand> round, long signal) {
+    /** Vouches for no region without the claim, because the entries may be another database's. */
+    private void publish(Peers others, Set<String> claimed, long signal) {
         others.publish(
                 Objects.requireNonNull(known).digest(),
                 hasSwitched.get(),
-                cache.regions().stream().map(BaseRegion::cacheName).collect(Collectors.toSet()),
+                claim.isGranted()
+                        ? cache.regions().stream().map(BaseRegion::cacheName).collect(Collectors.toSet())
+                        : Set.of(),
                 context.rewrites().own(),
+                claimed,
                 signal);
+    }
+
+    private void tell(Peers others, Set<Demand> round, long signal) {
+        publish(others, claim.isGranted() ? claim.primaries() : Set.of(), signal);
         if (round.contains(Demand.ANNOUNCE_REWRITE)) {
             others.announce(Signal.REWRITE);
         }

@@ -34,6 +34,8 @@ final class Peers implements AutoCloseable {
 
     /** Receives the signals of other instances. Must not block. */
     interface Listener {
+        void onJoin();
+
         /** The version must later be passed to {@link #publish}. */
         void onSchemaChange(long version);
 
@@ -81,6 +83,11 @@ final class Peers implements AutoCloseable {
         }
         learnRewrites(running);
         return running;
+    }
+
+    /** Returns false after a failure, which hides the other instances. */
+    boolean isOpen() {
+        return roster != null;
     }
 
     private void learnRewrites(List<Presence> others) {
@@ -137,10 +144,16 @@ final class Peers implements AutoCloseable {
      *
      * @param schemaVersion the latest that {@link Listener#onSchemaChange} had received when the catalog was read
      */
-    void publish(String digest, boolean hasSwitched, Set<String> regions, Set<String> rewritten, long schemaVersion) {
+    void publish(
+            String digest,
+            boolean hasSwitched,
+            Set<String> regions,
+            Set<String> rewritten,
+            Set<String> primaries,
+            long schemaVersion) {
         synchronized (lock) {
             handled.put(Signal.SCHEMA, schemaVersion);
-            Presence next = new Presence(Map.copyOf(handled), digest, hasSwitched, regions, rewritten);
+            Presence next = new Presence(Map.copyOf(handled), digest, hasSwitched, regions, rewritten, primaries);
             Roster open = roster;
             boolean isNew = !next.equals(state);
             state = next;
@@ -220,7 +233,9 @@ final class Peers implements AutoCloseable {
             listener.onSchemaChange(version);
             return;
         }
-        if (signal == Signal.SWITCH) {
+        if (signal == Signal.JOIN) {
+            listener.onJoin();
+        } else if (signal == Signal.SWITCH) {
             listener.onSwitch();
         } else if (signal == Signal.REWRITE) {
             learnRewrites(open.presences());

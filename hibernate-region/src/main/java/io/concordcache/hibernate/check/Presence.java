@@ -22,13 +22,19 @@ import org.jspecify.annotations.Nullable;
  * @param hasSwitched whether one of its own connections has switched to a tenant
  * @param regions the names of the caches that it clears if the database changes
  * @param rewritten the tables on which a statement inspector has rewritten its own statements
+ * @param primaries those that it has seen; empty unless it makes or holds a {@link CacheClaim}
  */
 record Presence(
-        Map<Signal, Long> handled, String digest, boolean hasSwitched, Set<String> regions, Set<String> rewritten) {
+        Map<Signal, Long> handled,
+        String digest,
+        boolean hasSwitched,
+        Set<String> regions,
+        Set<String> rewritten,
+        Set<String> primaries) {
     private static final int FORMAT = 1;
 
     Presence withHandled(Map<Signal, Long> versions) {
-        return new Presence(Map.copyOf(versions), digest, hasSwitched, regions, rewritten);
+        return new Presence(Map.copyOf(versions), digest, hasSwitched, regions, rewritten, primaries);
     }
 
     boolean hasHandled(Signal signal, long version) {
@@ -51,6 +57,7 @@ record Presence(
             out.writeBoolean(hasSwitched);
             writeNames(out, regions);
             writeNames(out, rewritten);
+            writeNames(out, primaries);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -84,7 +91,7 @@ record Presence(
             }
             String digest = in.readUTF();
             boolean hasSwitched = in.readBoolean();
-            return new Presence(handled, digest, hasSwitched, readNames(in), readNames(in));
+            return new Presence(handled, digest, hasSwitched, readNames(in), readNames(in), readNames(in));
         } catch (IOException _) {
             return null;
         }

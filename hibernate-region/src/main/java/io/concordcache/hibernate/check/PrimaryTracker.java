@@ -49,6 +49,10 @@ final class PrimaryTracker {
         hasBaseline = true;
     }
 
+    synchronized Set<String> all() {
+        return Set.copyOf(primaries);
+    }
+
     /** Returns false if the database has had only other primaries. */
     synchronized boolean mayInclude(String primary) {
         return primaries.isEmpty() || primaries.contains(primary);

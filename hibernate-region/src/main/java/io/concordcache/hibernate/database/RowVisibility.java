@@ -74,6 +74,7 @@ public final class RowVisibility {
     private volatile long nextSampleNanos = System.nanoTime();
     private final AtomicBoolean hasSwitched = new AtomicBoolean();
     private volatile boolean isInDoubt;
+    private volatile boolean isUnclaimed;
     private volatile boolean isEnabled;
     private volatile @Nullable SearchPath poolPath;
     private volatile @Nullable State state;
@@ -85,7 +86,7 @@ public final class RowVisibility {
 
     /** Returns whether a role may be served and stored; false while one of its tables is unknown. */
     public boolean isShared(Role role) {
-        if (isInDoubt || hasSwitched.get()) {
+        if (isInDoubt || isUnclaimed || hasSwitched.get()) {
             return false;
         }
         State known = state;
@@ -105,7 +106,7 @@ public final class RowVisibility {
 
     /** Returns whether the result of a query may be served and stored. Null stands for any query. */
     public boolean isSharedQuery(@Nullable JdbcOperationQuery query) {
-        if (isInDoubt || hasSwitched.get()) {
+        if (isInDoubt || isUnclaimed || hasSwitched.get()) {
             return false;
         }
         State known = state;
@@ -132,6 +133,11 @@ public final class RowVisibility {
     /** Shares no rows while it is open whether a connection has switched. */
     public void setInDoubt(boolean isInDoubt) {
         this.isInDoubt = isInDoubt;
+    }
+
+    /** Shares no rows while the entries may belong to another database with the same identity. */
+    public void setUnclaimed(boolean isUnclaimed) {
+        this.isUnclaimed = isUnclaimed;
     }
 
     /** Records that connections switch to another database, schema or role, so that no rows count as shared any more. */

@@ -2,6 +2,7 @@ package io.concordcache.hibernate.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.PostgresqlReplica;
 import io.concordcache.hibernate.PostgresqlServer;
 import io.concordcache.hibernate.database.Fingerprint;
@@ -14,6 +15,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.hibernate.SessionFactory;
 import org.junit.jupiter.api.Tag;
@@ -45,6 +47,47 @@ class PostgresqlCheckTest extends ServerCheckContract {
                 "create table other.Account (id bigint primary key, balance int)",
                 "insert into other.Account values (1, 7)");
         return "select set_config('search_path', 'other', true)";
+    }
+
+    /** Returns the URL of a running copy of a new server, in which the balance is 7. */
+    private String startOriginalAndCopy(Path directory) throws IOException {
+        PostgresqlServer original = closeLater(new PostgresqlServer(directory));
+        url = original.createDatabase();
+        createTables(url, 100);
+        PostgresqlReplica copy = closeLater(original.startReplica());
+        copy.promote();
+        DatabaseServer.execute(copy.url(url), "update Account set balance = 7");
+        return copy.url(url);
+    }
+
+    @Test
+    void anInstanceOnAPhysicalCopySharesNoEntries(@TempDir Path directory) throws Exception {
+        String copy = startOriginalAndCopy(directory);
+        SessionFactory first = start();
+        SessionFactory onCopy = start(Map.of("hibernate.connection.url", copy));
+        SessionFactory second = start();
+
+        for (int round = 0; round < 3; round++) {
+            assertThat(balances(onCopy)).containsOnly(7);
+            assertThat(balances(first)).containsOnly(100);
+        }
+        awaitHits(first, 100);
+        awaitHits(second, 100);
+        closeResources();
+    }
+
+    @Test
+    @Tag("long")
+    void anInstanceOnACopyGetsHitsOnceTheOthersHaveStopped(@TempDir Path directory) throws Exception {
+        String copy = startOriginalAndCopy(directory);
+        SessionFactory first = start();
+        SessionFactory onCopy = start(Map.of("hibernate.connection.url", copy));
+        awaitHits(first, 100);
+
+        first.close();
+
+        awaitHits(onCopy, 7);
+        closeResources();
     }
 
     @Test
