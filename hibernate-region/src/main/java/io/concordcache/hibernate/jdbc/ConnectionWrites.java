@@ -9,6 +9,7 @@ import io.concordcache.hibernate.compat.jdbc.Parameters;
 import io.concordcache.hibernate.compat.jdbc.StatementAdvice;
 import io.concordcache.hibernate.database.DatabaseName;
 import io.concordcache.hibernate.sql.SqlTrait;
+import io.concordcache.hibernate.transaction.ChangedLevels;
 import io.concordcache.hibernate.transaction.EarlyCommits;
 import io.concordcache.hibernate.transaction.SqlEffect;
 import io.concordcache.hibernate.write.WritePlan;
@@ -16,6 +17,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import org.hibernate.cache.CacheException;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,7 @@ final class ConnectionWrites implements ConnectionAdvice {
     private final ConnectionChecks checks;
     private boolean isSingle;
     private @Nullable Boolean isObservedBelow;
+    private @Nullable Runnable forgetLevel;
 
     /** Whether the next execution writes some table, even if it returns rows. */
     private boolean hasPlannedWrite;
@@ -135,6 +138,11 @@ final class ConnectionWrites implements ConnectionAdvice {
     }
 
     @Override
+    public void onIsolationLevel(int level) {
+        forgetLevel = ChangedLevels.record(target, level);
+    }
+
+    @Override
     public void beforeSetSchema(String schema) {
         checks.checked().forEach(each -> each.beforeSetSchema(schema));
     }
@@ -210,6 +218,9 @@ final class ConnectionWrites implements ConnectionAdvice {
 
     @Override
     public void close(DriverCall call) throws SQLException {
+        if (forgetLevel != null) {
+            forgetLevel.run();
+        }
         if (transaction == null) {
             var _ = call.run();
         } else if (isSingle) {
@@ -258,9 +269,13 @@ final class ConnectionWrites implements ConnectionAdvice {
         private @Nullable WriteSet add(@Nullable WriteSet earlier, @Nullable String given, Parameters parameters)
                 throws SQLException {
             String sql = given == null ? prepared : given;
+            boolean isRepeated = Objects.equals(sql, lastSql);
             lastSql = sql;
             if (sql == null || author == StatementAuthor.CONCORD) {
                 return earlier;
+            }
+            if (author == null && !isRepeated) {
+                ChangedLevels.levelOf(sql).ifPresent(ConnectionWrites.this::onIsolationLevel);
             }
             checks.beforeStatement(sql, parameters);
             if (planVersion == UNPLANNED) {

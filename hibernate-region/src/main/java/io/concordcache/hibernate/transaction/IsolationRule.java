@@ -35,6 +35,11 @@ enum IsolationRule {
         return dialect instanceof PostgreSQLDialect || dialect instanceof H2Dialect;
     }
 
+    /** Returns whether this rule forbids some hit or load that the other allows. */
+    boolean isStricterThan(IsolationRule other) {
+        return other != DIRTY_READS && (this == DIRTY_READS || compareTo(other) > 0);
+    }
+
     boolean hasSnapshot() {
         return this != DIRTY_READS && this != LATEST_COMMIT;
     }

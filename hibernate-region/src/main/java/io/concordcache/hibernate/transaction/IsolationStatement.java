@@ -19,6 +19,8 @@ final class IsolationStatement {
             Map.entry("snapshot", Connection.TRANSACTION_REPEATABLE_READ),
             Map.entry("serializable", Connection.TRANSACTION_SERIALIZABLE));
 
+    private static final List<String> VERBS = List.of("set", "begin", "start");
+
     /** As in {@code isolation level read committed}. */
     private static final int MAX_DISTANCE = 3;
 
@@ -37,7 +39,7 @@ final class IsolationStatement {
     private static OptionalInt levelOf(SqlTokens script) {
         OptionalInt level = OptionalInt.empty();
         for (SqlTokens each : script.statements()) {
-            for (int i = 1; each.is(0, "set") && i < each.size(); i++) {
+            for (int i = 1; each.isAny(0, VERBS) && i < each.size(); i++) {
                 if (each.isName(i) && each.name(i).toLowerCase(Locale.ROOT).endsWith("isolation")) {
                     String value =
                             each.slice(i + 1, i + 1 + MAX_DISTANCE).joined().toLowerCase(Locale.ROOT);

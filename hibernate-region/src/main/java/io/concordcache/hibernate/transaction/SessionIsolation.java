@@ -3,9 +3,11 @@ package io.concordcache.hibernate.transaction;
 import io.concordcache.hibernate.compat.connection.ConnectionObserver;
 import io.concordcache.hibernate.compat.reflect.SessionInternals;
 import io.concordcache.hibernate.config.DatabaseSettings;
+import io.concordcache.raft.jdbc.DriverConnections;
 import io.concordcache.raft.jdbc.StreamingState;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Map;
 import java.util.Objects;
 import org.hibernate.dialect.Dialect;
 import org.hibernate.dialect.PostgreSQLDialect;
@@ -44,7 +46,7 @@ final class SessionIsolation {
         }
     }
 
-    /** Applications on Spring declare their level, so a use of its JDBC support is worth a round trip only for {@link #confirm}. */
+    /** The JDBC observer reports a level that Spring's JDBC support sets, so its use is worth a round trip only for {@link #confirm}. */
     void onSpringJdbc() {
         isUnconfirmed = asked == 0;
     }
@@ -74,7 +76,31 @@ final class SessionIsolation {
             lastLevel = level();
             rule = ruleOf(lastLevel);
         }
+        rule = withChangedLevels(rule);
         return rule;
+    }
+
+    /** A level from JDBC code can only make the rule stricter, because it may apply only to the next transaction. */
+    private IsolationRule withChangedLevels(IsolationRule assumed) {
+        Map<Connection, Integer> levels = ChangedLevels.ofThisThread();
+        IsolationRule strictest = assumed;
+        if (!levels.isEmpty()) {
+            for (Map.Entry<Connection, Integer> each : levels.entrySet()) {
+                IsolationRule changed = ruleOf(each.getValue());
+                if (changed.isStricterThan(strictest) && mayBeOwn(each.getKey())) {
+                    strictest = changed;
+                }
+            }
+        }
+        return strictest;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // one physical connection
+    private boolean mayBeOwn(Connection other) {
+        return SessionInternals.usesJta(session)
+                || (ConnectionObserver.isConnected(session)
+                        && DriverConnections.of(ConnectionObserver.connectionOf(session))
+                                == DriverConnections.of(other));
     }
 
     /** Returns whether the pool's connections have this level too. */
@@ -144,7 +170,8 @@ final class SessionIsolation {
 
     /** Tells without a round trip. */
     boolean mayHaveSnapshot() {
-        return mustAsk || ruleOf(database.defaultIsolation().get()).hasSnapshot();
+        return mustAsk
+                || withChangedLevels(ruleOf(database.defaultIsolation().get())).hasSnapshot();
     }
 
     static boolean isReadCommittedByDefault(DatabaseTraits database) {

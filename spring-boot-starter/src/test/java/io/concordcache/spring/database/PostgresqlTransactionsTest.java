@@ -28,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.dao.ConcurrencyFailureException;
+import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.transaction.annotation.Isolation;
@@ -144,6 +145,40 @@ class PostgresqlTransactionsTest {
                     }
                     softly.assertAll();
                 });
+    }
+
+    @Test
+    void aLevelThatJdbcTemplateSetsCountsAtOnce() {
+        Bank.withSecondLevelCache(pool).run(context -> {
+            Bank bank = new Bank(context);
+            ConnectionCallback<Object> byMethod = connection -> {
+                connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+                return true;
+            };
+            for (Runnable setLevel : List.<Runnable>of(
+                    () -> bank.jdbc.execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ"),
+                    () -> bank.jdbc.execute(byMethod))) {
+                long id = cachedAccount(bank);
+                long unrelated = cachedAccount(bank);
+                assertThatThrownBy(() -> bank.write(() -> {
+                            setLevel.run();
+                            Account account = bank.account(id);
+                            bank.write(() -> {
+                                assertThat(CountingSockets.roundTrips(() -> bank.account(unrelated)))
+                                        .isZero();
+                                return bank.account(id).balance += 10;
+                            });
+                            return account.balance += 20;
+                        }))
+                        .isInstanceOf(ConcurrencyFailureException.class);
+
+                bank.newTransaction().executeWithoutResult(_ -> {
+                    bank.select(unrelated);
+                    assertThat(CountingSockets.roundTrips(() -> bank.account(unrelated)))
+                            .isZero();
+                });
+            }
+        });
     }
 
     private static Map<String, Integer> roundTripsOfMisses(ApplicationContextRunner application) {

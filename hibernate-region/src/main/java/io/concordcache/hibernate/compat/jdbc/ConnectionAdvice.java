@@ -20,6 +20,9 @@ public interface ConnectionAdvice {
     /** Surrounds {@code close}, which commits with some drivers and pools. */
     void close(DriverCall call) throws SQLException;
 
+    /** Follows {@code setTransactionIsolation}. */
+    void onIsolationLevel(int level);
+
     void beforeSetSchema(String schema);
 
     void beforeSetCatalog(String catalog);

@@ -76,7 +76,10 @@ public final class ConnectionProxy implements InvocationHandler {
                     target.setAutoCommit(false);
                 }
             }
-            case "setTransactionIsolation" -> advice.mayCommit(DriverProxies.call(target, method, arguments));
+            case "setTransactionIsolation" -> {
+                advice.mayCommit(DriverProxies.call(target, method, arguments));
+                advice.onIsolationLevel((Integer) arguments[0]);
+            }
             case "rollback" -> {
                 if (arguments != null) { // the changes before the savepoint remain, and a superset is safe
                     return DriverProxies.forward(target, method, arguments);
