@@ -13,6 +13,7 @@ import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
@@ -196,6 +197,11 @@ public final class DatabaseProbe {
     /** Returns what is known of the cached roles so far. */
     public RoleTraits roles() {
         return known.roles();
+    }
+
+    /** Returns the normalized names of the tables and views whose reading fixes no snapshot. */
+    public Set<String> withoutSnapshot() {
+        return known.withoutSnapshot();
     }
 
     /** Returns the views that are known so far, no later than their schema. */

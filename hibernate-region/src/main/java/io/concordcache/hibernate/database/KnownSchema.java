@@ -35,6 +35,7 @@ final class KnownSchema {
     private volatile @Nullable DatabaseSchema schema;
     private volatile RoleTraits roles;
     private volatile ViewGraph views;
+    private volatile Set<String> withoutSnapshot = Set.of();
     private volatile @Nullable InputAnalysis inputs;
 
     KnownSchema(SessionFactoryImplementor factory, CacheMapping mapping, RowVisibility visibility) {
@@ -64,6 +65,10 @@ final class KnownSchema {
 
     RoleTraits roles() {
         return roles;
+    }
+
+    Set<String> withoutSnapshot() {
+        return withoutSnapshot;
     }
 
     ViewGraph views() {
@@ -122,6 +127,13 @@ final class KnownSchema {
         ViewGraph graph = analysis.views();
         RoleTraits traits = new RoleTraits(found, mapping, graph, factory);
         warnOfUnreadableTriggers(found.writes());
+        Set<String> untransactional =
+                found.writes() instanceof WriteCatalog writes ? writes.relationsWithoutTransactions() : Set.of();
+        // If all mapped tables lack transactions, the snapshot concerns no cached data, and waiting for one would
+        // prevent all hits.
+        boolean areAll = !found.traits().isEmpty()
+                && untransactional.containsAll(found.traits().keySet());
+        withoutSnapshot = areAll ? Set.of() : untransactional;
         roles = traits;
         views = graph;
         possibleViews.update(found);

@@ -5,6 +5,7 @@ import io.concordcache.hibernate.sql.ImpliedCall;
 import io.concordcache.hibernate.sql.SqlSummary;
 import io.concordcache.hibernate.sql.SqlWrite;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -93,6 +94,16 @@ public record WriteCatalog(
     /** Returns the tables whose triggers cannot be listed, in order. */
     List<String> tablesWithHiddenTriggers() {
         return namesOf(table -> table.traits.contains(Trait.HIDES_TRIGGERS));
+    }
+
+    /** Returns the tables whose engine has no transactions, and the views that read one. */
+    Set<String> relationsWithoutTransactions() {
+        Set<String> names = new HashSet<>();
+        for (boolean hasGrown = true; hasGrown; ) {
+            hasGrown = names.addAll(namesOf(relation ->
+                    relation.traits.contains(Trait.COMMITS_AT_ONCE) || !Collections.disjoint(relation.sources, names)));
+        }
+        return names;
     }
 
     private List<String> namesOf(Predicate<Relation> filter) {

@@ -113,6 +113,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         }
         List<String> tables = TimestampsRegionImpl.tablesOf(query).stream()
                 .filter(this::isBaseTable)
+                .filter(table -> !context().database().withoutSnapshot().contains(SqlNames.normalize(table)))
                 .toList();
         return view.fixSnapshot(tables) ? null : MissReason.BYPASSED_ISOLATION;
     }

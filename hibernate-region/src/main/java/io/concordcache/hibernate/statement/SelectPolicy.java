@@ -4,6 +4,8 @@ import io.concordcache.hibernate.compat.connection.ConnectionObserver;
 import io.concordcache.hibernate.compat.query.GeneratedSelect;
 import io.concordcache.hibernate.database.DatabaseProbe;
 import io.concordcache.hibernate.database.MvccDatabase;
+import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.hibernate.mapping.SqlSources;
 import io.concordcache.hibernate.sql.SqlTokens;
 import io.concordcache.hibernate.transaction.SessionConnection;
 import io.concordcache.hibernate.transaction.TransactionSync;
@@ -47,6 +49,16 @@ final class SelectPolicy {
                         && BulkStatement.textOf(statement, execution.getSession())
                                 .must(SelectPolicy::hasPlainColumns)
                         && requestsNoLock(statement, execution.getSession()));
+    }
+
+    /** Returns false if the select names a table without transactions, because its result then does not prove that it has read another. */
+    static boolean readsInSnapshot(
+            DatabaseProbe database, JdbcOperationQuery select, SharedSessionContractImplementor session) {
+        Set<String> others = database.withoutSnapshot();
+        return others.isEmpty()
+                || !BulkStatement.textOf(select, session)
+                        .may(tokens -> SqlSources.relations(tokens).stream()
+                                .anyMatch(name -> others.contains(SqlNames.normalize(name.joined()))));
     }
 
     static boolean hasPlainColumns(SqlTokens query) {

@@ -294,7 +294,9 @@ public final class StatementInvalidator implements StatementListener {
         started.setShape(shape);
         Runnable report = uncached.begin(execution, transaction.reads(), started, shape);
         transaction.connection().setQueryDue(true);
-        if (transaction.view().awaitsProofOfSnapshot() && SelectPolicy.isPlainQuery(query, execution.getSession())) {
+        if (transaction.view().awaitsProofOfSnapshot()
+                && SelectPolicy.isPlainQuery(query, execution.getSession())
+                && SelectPolicy.readsInSnapshot(context.database(), query, execution.getSession())) {
             transaction.view().onPlainQuery();
         }
         return () -> {
@@ -329,10 +331,14 @@ public final class StatementInvalidator implements StatementListener {
                             () -> SelectPolicy.allowsCatalog(context.database(), session, statement));
         }
         transaction.reads().onSuccess();
-        if (!transaction.view().hasReadPlainly() && SelectPolicy.isPlainRead(statement, execution, result)) {
+        if (!transaction.view().hasReadPlainly()
+                && SelectPolicy.isPlainRead(statement, execution, result)
+                && SelectPolicy.readsInSnapshot(context.database(), statement, execution.getSession())) {
             transaction.view().onPlainRead();
         }
-        if (transaction.view().mayHaveJustFixedSnapshot() && SelectPolicy.fixesSnapshot(statement, execution, result)) {
+        if (transaction.view().mayHaveJustFixedSnapshot()
+                && SelectPolicy.fixesSnapshot(statement, execution, result)
+                && SelectPolicy.readsInSnapshot(context.database(), statement, execution.getSession())) {
             transaction.view().onSnapshotFixed();
         }
     }

@@ -10,6 +10,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.hibernate.Session;
@@ -53,6 +54,62 @@ class UnusualTransactionsTest extends BankFixture {
         assertThat(DatabaseServer.select(url, "select balance from Account where id = 1"))
                 .isEqualTo("7");
         other.inSession(session -> assertThat(balance(session, 1)).isEqualTo(7));
+    }
+
+    @Test
+    void aReadOfATableWithoutTransactionsFixesNoSnapshot() {
+        String database = createDatabase();
+        DatabaseServer.execute(
+                database,
+                "create table Currency (id bigint primary key) engine = MyISAM",
+                "create table Address (id bigint primary key, city varchar(255)) engine = Aria",
+                "create view Place as select * from Address");
+        open(database, Map.of("hibernate.hbm2ddl.auto", "update"));
+        warm(node);
+
+        for (Consumer<Session> read : List.<Consumer<Session>>of(
+                session -> session.find(Address.class, 1L),
+                session -> session.createNativeQuery("select * from Place", Address.class)
+                        .list(),
+                session -> session.createSelectionQuery("select id from Currency", Long.class)
+                        .setCacheable(true)
+                        .list())) {
+            node.inTransaction(read::accept);
+            node.inTransaction(session -> balance(session, 1));
+            node.inTransaction(session -> {
+                read.accept(session);
+                int first = balance(session, 1);
+                other.inTransaction(transfer -> {
+                    transfer.find(Account.class, 1L).balance -= 10;
+                    transfer.find(Account.class, 2L).balance += 10;
+                });
+                assertThat(first + balance(session, 2)).isEqualTo(200);
+            });
+        }
+        assertThat(selects(session -> {
+                    queryText(session);
+                    balance(session, 1);
+                }))
+                .isOne();
+    }
+
+    @Test
+    void withoutAnyTransactionalTableNoSnapshotIsAwaited() {
+        Map<String, String> settings = Map.of(
+                "hibernate.hbm2ddl.auto", "update", "hibernate.hbm2ddl.default_constraint_mode", "NO_CONSTRAINT");
+        open(settings);
+        close();
+        for (String table : List.of("Account", "Customer", "Address", "Note", "Tag", "Currency", "Visit")) {
+            sql("truncate table " + table, "alter table " + table + " engine = MyISAM");
+        }
+        open(url, settings);
+        warm(node);
+
+        assertThat(selects(session -> {
+                    queryText(session);
+                    balance(session, 1);
+                }))
+                .isOne();
     }
 
     @Test
