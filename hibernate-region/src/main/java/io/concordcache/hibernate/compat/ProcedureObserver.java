@@ -85,7 +85,12 @@ final class ProcedureObserver {
             SharedSessionContractImplementor session = call.getSession();
             StatementListener listener = listeners.apply(session.getFactory());
             if (listener != null) {
-                ConnectionObserver.beforeCall(session, DeclaredCall.of(call, listener));
+                DeclaredCall declared = DeclaredCall.of(call, listener);
+                ConnectionObserver.beforeCall(
+                        session,
+                        declared == null && ConnectionObserver.isUnobserved(session)
+                                ? DeclaredCall.withoutSpaces(session, listener)
+                                : declared);
             }
         }
         return result;

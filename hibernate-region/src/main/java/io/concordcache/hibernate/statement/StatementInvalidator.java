@@ -95,6 +95,9 @@ public final class StatementInvalidator implements StatementListener {
         return locks.lockForStatement(locks.trace().during(writer.name(), mutation::describe, () -> {
             WriteContext write = new WriteContext(context, selector, session, mutation, writer);
             mutation.tables().forEach(table -> lockWrite(write, table));
+            if (ConnectionObserver.isUnobserved(session)) {
+                lockEffects(session, effectsOf(mutation));
+            }
         }));
     }
 
@@ -107,17 +110,50 @@ public final class StatementInvalidator implements StatementListener {
     @Override
     public Runnable beforeStatement(
             ExecutionContext execution, JdbcOperationQuery statement, @Nullable JdbcParameterBindings parameters) {
-        return BulkStatement.isWrite(statement, execution.getSession())
-                ? beforeBulkStatement(execution.getSession(), statement)
-                : beforeQuery(execution, statement, parameters);
+        SharedSessionContractImplementor session = execution.getSession();
+        if (BulkStatement.isWrite(statement, session)) {
+            return beforeBulkStatement(session, statement);
+        }
+        WritePlan effects =
+                ConnectionObserver.isUnobserved(session) ? effectsOf(statement.getSqlString()) : WritePlan.NOTHING;
+        if (!effects.writes()) {
+            return beforeQuery(execution, statement, parameters);
+        }
+        Runnable release = lock(session, statement, () -> lockEffects(session, effects));
+        Runnable end = beforeQuery(execution, statement, parameters);
+        return () -> {
+            end.run();
+            release.run();
+        };
+    }
+
+    /** Returns what the routines and triggers of a statement write. On an unobserved connection, the session must lock that itself. */
+    private WritePlan effectsOf(String sql) {
+        WriteTranslator known = translator.get();
+        return known == null ? WritePlan.NOTHING : known.planOf(sql, true);
+    }
+
+    private WritePlan effectsOf(Mutation mutation) {
+        String sql = mutation.statements().sql();
+        WriteTranslator known = translator.get();
+        return known != null && sql.isEmpty() ? known.planOfTriggers(mutation.tables()) : effectsOf(sql);
+    }
+
+    private void lockEffects(SharedSessionContractImplementor session, WritePlan effects) {
+        new PlanLocker(context, TransactionSync.of(session).locks(), false).lock(effects, new Parameters());
     }
 
     @Override
     public Runnable beforeCall(SharedSessionContractImplementor session, JdbcOperationQuery call) {
         announce(session, call);
         Runnable release = lock(session, call, () -> {
-            lockSpaces(session, DeclaredCall.clearRoles(session, call));
-            lockTables(session, call);
+            if (!call.getAffectedTableNames().isEmpty()) {
+                lockSpaces(session, DeclaredCall.clearRoles(session, call));
+                lockTables(session, call);
+            }
+            if (ConnectionObserver.isUnobserved(session)) {
+                lockEffects(session, effectsOf(call.getSqlString()));
+            }
         });
         TransactionSync.of(session).connection().afterLocksOfCall(call.getSqlString());
         return release;
@@ -142,7 +178,9 @@ public final class StatementInvalidator implements StatementListener {
         }
         return lock(session, statement, () -> {
             if (plan != null && !bulk.reportsItsTargets()) {
-                new PlanLocker(context, TransactionSync.of(session).locks(), false).lock(plan, new Parameters());
+                lockEffects(session, plan);
+            } else if (ConnectionObserver.isUnobserved(session)) {
+                lockEffects(session, effectsOf(statement.getSqlString()));
             }
             lockTables(session, statement);
         });

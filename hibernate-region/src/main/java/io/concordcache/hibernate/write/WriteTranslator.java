@@ -124,6 +124,19 @@ public final class WriteTranslator {
         return planOf(List.of(), effects, effects, current);
     }
 
+    /** Returns what the triggers may change when Hibernate writes these tables with statements that are not known yet. */
+    public WritePlan planOfTriggers(List<String> written) {
+        Plans current = plans();
+        if (current.schema == null) {
+            return WritePlan.NOTHING;
+        }
+        List<SqlWrite> writes = written.stream()
+                .flatMap(table -> SqlWrite.ofAnyChange("", SqlNames.normalize(table)).stream())
+                .toList();
+        WriteEffects effects = new WriteEffects(SqlSummary.of(writes), true, current.database);
+        return planOf(List.of(), effects, effects, current);
+    }
+
     /** Returns the plan that changes all roles and query spaces. */
     public WritePlan anything() {
         PlanBuilder plan = new PlanBuilder(context, tables);

@@ -7,12 +7,19 @@ import io.concordcache.hibernate.database.ViewEntities.Book;
 import io.concordcache.hibernate.database.ViewEntities.Shelf;
 import io.concordcache.hibernate.database.ViewEntities.UncachedBook;
 import io.concordcache.hibernate.database.ViewEntities.Visitor;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.hibernate.Session;
+import org.hibernate.procedure.ProcedureCall;
+import org.hibernate.query.MutationQuery;
+import org.hibernate.query.SynchronizeableQuery;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -105,6 +112,50 @@ abstract class TriggerContract extends LibraryFixture {
         write(session -> session.createStoredProcedureQuery("helper").execute());
 
         assertCaches(VISITS, 5);
+    }
+
+    private void onSuppliedConnection(Consumer<Session> work) {
+        try (Connection connection = DriverManager.getConnection(url);
+                Session session = writer.withOptions().connection(connection).openSession()) {
+            session.beginTransaction();
+            work.accept(session);
+            session.getTransaction().commit();
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    @Test
+    void routinesAndTriggersAreSeenOnAnUnobservedConnection() {
+        procedure(COUNT_VISIT);
+        function(COUNT_VISIT);
+        trigger("book", COUNT_VISIT);
+        openLibrary();
+        assertCaches(VISITS, 0);
+        assertCaches(SHELF, "top");
+
+        int visits = 0;
+        for (Consumer<Session> work : List.<Consumer<Session>>of(
+                session -> session.createStoredProcedureQuery("helper").execute(),
+                session -> {
+                    ProcedureCall call = session.createStoredProcedureCall("helper");
+                    ((SynchronizeableQuery) call).addSynchronizedEntityClass(Book.class);
+                    call.execute();
+                },
+                session -> {
+                    MutationQuery call = session.createNativeMutationQuery("call helper()");
+                    ((SynchronizeableQuery) call).addSynchronizedEntityClass(Book.class);
+                    call.executeUpdate();
+                },
+                session -> session.createNativeQuery("select count_visit()", Integer.class)
+                        .getSingleResult(),
+                session -> session.find(Book.class, 1L).price++,
+                session -> session.createMutationQuery("update " + Book.class.getName() + " set price = 9 where id = 1")
+                        .executeUpdate())) {
+            onSuppliedConnection(work);
+            assertCaches(VISITS, ++visits);
+            assertHit(SHELF, "top");
+        }
     }
 
     @Test

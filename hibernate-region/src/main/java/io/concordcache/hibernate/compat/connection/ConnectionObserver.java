@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.compat.connection;
 
+import io.concordcache.hibernate.compat.jdbc.ObservedConnections;
 import io.concordcache.hibernate.compat.query.GeneratedSelect;
 import io.concordcache.hibernate.compat.reflect.Coupling;
 import io.concordcache.hibernate.compat.reflect.Proxies;
@@ -126,6 +127,11 @@ public final class ConnectionObserver {
     /** Returns whether the application has opened the session with its own connection. */
     public static boolean isProvided(SharedSessionContractImplementor session) {
         return logicalConnection(session) instanceof LogicalConnectionProvidedImpl;
+    }
+
+    /** Returns whether the application has supplied a connection whose statements the JDBC observer does not see. */
+    public static boolean isUnobserved(SharedSessionContractImplementor session) {
+        return isProvided(session) && isConnected(session) && !ObservedConnections.isObserved(connectionOf(session));
     }
 
     private static LogicalConnectionImplementor logicalConnection(SharedSessionContractImplementor session) {

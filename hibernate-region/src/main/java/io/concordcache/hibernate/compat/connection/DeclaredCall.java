@@ -21,7 +21,7 @@ import org.hibernate.query.SynchronizeableQuery;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
 import org.jspecify.annotations.Nullable;
 
-/** One execution of a procedure call that declares query spaces. Hibernate runs it without an executor, so its JDBC statement reports it. */
+/** One execution of a procedure call that declares query spaces, or whose connection is unobserved. Hibernate runs it without an executor, so its JDBC statement reports it. */
 public final class DeclaredCall {
     private final SharedSessionContractImplementor session;
     private final Set<String> spaces;
@@ -42,6 +42,10 @@ public final class DeclaredCall {
         return spaces.isEmpty() || (spacesOfResults(call).containsAll(spaces) && !Callers.isExecuteUpdate())
                 ? null
                 : new DeclaredCall(call.getSession(), Set.copyOf(spaces), listener);
+    }
+
+    public static DeclaredCall withoutSpaces(SharedSessionContractImplementor session, StatementListener listener) {
+        return new DeclaredCall(session, Set.of(), listener);
     }
 
     private static Set<String> spacesOfResults(ProcedureCallImplementor<?> call) {
