@@ -80,7 +80,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     private final Properties properties;
     private final Map<java.time.Duration, ReadDeadline> readDeadlines = new ConcurrentHashMap<>();
     private final ConcordSettings settings;
-    private final HibernateJCacheDetector hibernateJCache = new HibernateJCacheDetector();
+    private final HibernateJCacheDetector hibernateJCache;
     private final Set<String> homeOnly = ConcurrentHashMap.newKeySet();
     private final PendingStore pendingStore;
     private final ExecutorService executor;
@@ -117,6 +117,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         this.loader = loader;
         this.properties = properties;
         this.settings = settings;
+        hibernateJCache = new HibernateJCacheDetector(settings);
         this.adopted = new AdoptedLimits(settings, this::applyIfOpen);
         this.pendingStore = opening;
         this.executor = newExecutor();
@@ -321,7 +322,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
                 register(cache.components(), info);
                 discovered.remove(cacheName);
                 factory.done();
-                return cache;
+                return Objects.requireNonNull(hibernateJCache.onLookup(cache));
             }
         }
     }
@@ -445,8 +446,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     @SuppressWarnings({"unchecked", "NullAway"}) // the caller chooses the types; the interface specifies null
     public <K, V> Cache<K, V> getCache(String cacheName) {
         checkOpen();
-        hibernateJCache.onLookup();
-        return (Cache<K, V>) openOrCreateDeclared(cacheName, Object.class, Object.class);
+        return hibernateJCache.onLookup((Cache<K, V>) openOrCreateDeclared(cacheName, Object.class, Object.class));
     }
 
     private <K, V> @Nullable Cache<?, ?> openOrCreateDeclared(String cacheName, Class<K> keyType, Class<V> valueType) {

@@ -1,11 +1,16 @@
 package io.concordcache.jcache;
 
+import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.marshal.HibernateCacheClasses;
+import io.concordcache.raft.settings.MemberSettings;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.cache.Cache;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** Warns once if {@code hibernate-jcache} keeps its regions in a cache manager. Thread-safe. */
+/** Recognizes the lookups by which {@code hibernate-jcache} keeps its regions in a cache manager, and warns once. Thread-safe. */
 final class HibernateJCacheDetector {
     private static final String FACTORY = "org.hibernate.cache.jcache.internal.JCacheRegionFactory";
 
@@ -16,6 +21,14 @@ final class HibernateJCacheDetector {
     private static final int MAX_FRAMES = 16;
 
     private final AtomicInteger remaining = new AtomicInteger(isOnClassPath() ? MAX_LOOKUPS : 0);
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
+    private final boolean isShared;
+
+    HibernateJCacheDetector(ConcordSettings settings) {
+        isShared = !(settings.node() instanceof MemberSettings member
+                && member.cluster() == null
+                && member.listen() == null);
+    }
 
     private static boolean isOnClassPath() {
         ClassLoader loader = Objects.requireNonNullElse(
@@ -23,18 +36,23 @@ final class HibernateJCacheDetector {
         return loader.getResource(FACTORY.replace('.', '/') + ".class") != null;
     }
 
-    /** Checks who is looking up a cache. */
-    void onLookup() {
+    /** Returns the cache as its caller may use it. Is also told of a lookup that has found none. */
+    <K, V> @Nullable Cache<K, V> onLookup(@Nullable Cache<K, V> cache) {
+        return isCaller() && isShared && cache != null ? InvalidatingRegion.of(cache) : cache;
+    }
+
+    private boolean isCaller() {
         if (remaining.get() <= 0) {
-            return;
+            return false;
         }
         boolean isHibernate = StackWalker.getInstance()
                 .walk(frames -> frames.limit(MAX_FRAMES)
                         .anyMatch(frame -> frame.getClassName().equals(FACTORY)));
         if (!isHibernate) {
             remaining.decrementAndGet();
-        } else if (remaining.getAndSet(0) > 0) {
+        } else if (!hasWarned.getAndSet(true)) {
             LoggerFactory.getLogger(HibernateJCacheDetector.class).warn(HibernateCacheClasses.HIBERNATE_JCACHE_ADVICE);
         }
+        return isHibernate;
     }
 }

@@ -1,7 +1,6 @@
 package io.concordcache.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.hibernate.ConcordRegionFactory;
 import io.concordcache.jcache.ConcordCacheManager;
@@ -381,26 +380,26 @@ class HibernateSetupTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @Tag("each-version")
-    void hibernateJCacheGetsOneWarningThatNamesTheRegionFactory(boolean isClient) throws Exception {
+    void hibernateJCacheGetsAWarningAndNoHitsFromASharedStore(boolean isClient) throws Exception {
         Map<String, String> jcache = isClient
-                ? Map.of(FACTORY, "jcache", "hibernate.javax.cache.uri", clientFile())
+                ? Map.of(
+                        FACTORY,
+                        "jcache",
+                        "hibernate.javax.cache.uri",
+                        clientFile(),
+                        "hibernate.cache.use_query_cache",
+                        "true")
                 : Map.of(FACTORY, "jcache", "hibernate.cache.use_query_cache", "true");
         try (SessionFactory factory = ContextLoaders.call(withJCache, () -> ownFactory(jcache))) {
             Customers customers = new Customers(factory);
-            if (isClient && Boot.is4()) { // the entries of Hibernate 6 pass as plain data
-                assertThatThrownBy(customers::name)
-                        .hasMessageContaining(FACTORY + "=concord")
-                        .hasMessageNotContaining("serialization.allow");
-            } else {
-                assertThat(hits(customers)).isEqualTo(1);
-                customers.update(customer -> customer.visits++);
-                factory.inSession(session -> assertThat(
-                                session.createSelectionQuery("from Customer where name = ?1", Customers.Customer.class)
-                                        .setParameter(1, "Ada")
-                                        .setCacheable(true)
-                                        .list())
-                        .hasSize(1));
-            }
+            assertThat(hits(customers)).isEqualTo(isClient ? 0 : 1);
+            customers.update(customer -> customer.visits++);
+            factory.inSession(session -> assertThat(
+                            session.createSelectionQuery("from Customer where name = ?1", Customers.Customer.class)
+                                    .setParameter(1, "Ada")
+                                    .setCacheable(true)
+                                    .list())
+                    .hasSize(1));
         }
         assertThat(warnings())
                 .singleElement()

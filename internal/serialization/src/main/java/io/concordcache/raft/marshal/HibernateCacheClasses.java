@@ -4,8 +4,8 @@ package io.concordcache.raft.marshal;
 public final class HibernateCacheClasses {
     /** Takes the place of the class filter's advice, because allowing the classes of Hibernate's own cache entries would hide the problem. */
     public static final String HIBERNATE_JCACHE_ADVICE =
-            "hibernate-jcache locks entries only within one JVM, so with several instances it can serve stale"
-                    + " rows. Use Concord's region factory instead: add concord-hibernate-region, and set"
+            "hibernate-jcache locks entries only within one JVM, so it gets no hits from a shared store,"
+                    + " where they could be stale. Use Concord's region factory instead: add concord-hibernate-region, and set"
                     + " hibernate.cache.region.factory_class=concord (see docs/migration.md)";
 
     private HibernateCacheClasses() {}
