@@ -197,6 +197,9 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
         }
         SessionFactoryCache cache = new SessionFactoryCache(
                 this, options, settings, observersOf(properties), ApplicationObserver.in(properties));
+        cache.freshness()
+                .requireOwnWrites(new WriteCoverage(
+                        ApplicationObserver.in(properties), options.getServiceRegistry(), cache::warnOnce));
         if (wasSchemaReset) {
             cache.clearAfterSchemaReset();
         }

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionSynchronizationRegistryImple;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.CacheStore;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.Status;
+import jakarta.transaction.Synchronization;
 import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
+import jakarta.transaction.UserTransaction;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +21,8 @@ import java.util.Map;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.StatelessSession;
+import org.hibernate.dialect.H2Dialect;
+import org.hibernate.engine.transaction.jta.platform.spi.JtaPlatform;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -246,6 +251,68 @@ class JtaTest {
             manager.rollback();
         }
         assertAllNodesRead("one");
+    }
+
+    /** Offers what an application has without access to the transaction manager. */
+    private static final class WithoutManager implements JtaPlatform {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public TransactionManager retrieveTransactionManager() {
+            return null;
+        }
+
+        @Override
+        public UserTransaction retrieveUserTransaction() {
+            return com.arjuna.ats.jta.UserTransaction.userTransaction();
+        }
+
+        @Override
+        public Object getTransactionIdentifier(Transaction transaction) {
+            return transaction;
+        }
+
+        @Override
+        public boolean canRegisterSynchronization() {
+            return getCurrentStatus() == Status.STATUS_ACTIVE;
+        }
+
+        @Override
+        public void registerSynchronization(Synchronization synchronization) {
+            new TransactionSynchronizationRegistryImple().registerInterposedSynchronization(synchronization);
+        }
+
+        @Override
+        public int getCurrentStatus() {
+            return new TransactionSynchronizationRegistryImple().getTransactionStatus();
+        }
+    }
+
+    @Test
+    void withoutATransactionManagerNothingUncommittedIsCached() throws Exception {
+        Map<String, Object> settings = settings(store, true, Map.of());
+        settings.put("hibernate.transaction.jta.platform", new WithoutManager());
+        settings.put("hibernate.dialect", H2Dialect.class.getName());
+        settings.put("hibernate.hbm2ddl.auto", "none");
+        try (SessionFactory factory = database.open(settings)) {
+            b.getCache().evictAllRegions();
+            manager.begin();
+            try (Session first = factory.openSession();
+                    Session second = factory.openSession()) {
+                first.find(Item.class, 1L).name = "never";
+                first.flush();
+                assertThat(second.find(Item.class, 1L).name).isEqualTo("never");
+                manager.rollback();
+            }
+            assertAllNodesRead("one");
+
+            manager.begin();
+            try (Session session = factory.openSession()) {
+                session.find(Item.class, 1L).name = "new";
+                manager.commit();
+            }
+            assertAllNodesRead("new");
+        }
     }
 
     @Test

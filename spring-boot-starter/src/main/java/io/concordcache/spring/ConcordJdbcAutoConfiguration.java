@@ -8,7 +8,13 @@ import org.springframework.context.annotation.Conditional;
 
 /** Makes the writes through the application's data sources invalidate Hibernate's second-level cache, if that is Concord. */
 @AutoConfiguration
-@ConditionalOnClass(name = {"org.hibernate.SessionFactory", "org.springframework.jdbc.datasource.DelegatingDataSource"})
+@ConditionalOnClass(
+        name = {
+            "org.hibernate.SessionFactory",
+            "jakarta.persistence.EntityManagerFactory",
+            "io.concordcache.hibernate.ConcordDataSource",
+            "org.springframework.jdbc.datasource.DelegatingDataSource"
+        })
 @Conditional({StarterSwitches.OnEnabled.class, StarterSwitches.OnHibernateCache.class})
 public class ConcordJdbcAutoConfiguration {
     /** For Spring. */

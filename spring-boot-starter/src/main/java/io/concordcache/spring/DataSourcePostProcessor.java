@@ -6,14 +6,13 @@ import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.spring.compat.DataSourceProxies;
 import jakarta.persistence.EntityManagerFactory;
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import javax.sql.DataSource;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -24,6 +23,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.util.ClassUtils;
 
 /** Observes the connections of each data source bean, so that its writes invalidate the second-level cache. Thread-safe. */
 final class DataSourcePostProcessor
@@ -33,19 +33,23 @@ final class DataSourcePostProcessor
                 DisposableBean {
     static final String BEAN = "concordDataSources";
 
-    private static final Logger LOG = LoggerFactory.getLogger(DataSourcePostProcessor.class);
-
     private final ConfigurableApplicationContext context;
-    private final ApplicationObserver observer = new ApplicationObserver(this::commonProperties);
+    private final ApplicationObserver observer;
+
+    /** Whether the properties select Concord as the second-level cache. Otherwise, only code can. */
+    private final boolean isSelected;
 
     /** Includes those of other contexts, whose data sources this one uses. */
-    private final Set<ApplicationObserver> observers = new CopyOnWriteArraySet<>(Set.of(observer));
+    private final Set<ApplicationObserver> observers = new CopyOnWriteArraySet<>();
 
     /** The beans that were observed before their initialization, because of a circular reference. */
     private final Set<String> early = ConcurrentHashMap.newKeySet();
 
     DataSourcePostProcessor(ConfigurableApplicationContext context) {
         this.context = context;
+        isSelected = StarterSwitches.selectsHibernateCache(context.getEnvironment(), context.getClassLoader());
+        observer = isSelected ? new ApplicationObserver(this::commonProperties) : ApplicationObserver.onStandby();
+        observers.add(observer);
     }
 
     Set<ApplicationObserver> observers() {
@@ -100,17 +104,32 @@ final class DataSourcePostProcessor
             outer.setTargetDataSource(observe(target, DataSource.class, name));
             return source;
         }
-        DataSource proxy = DataSourceProxies.of(source, declared, observer);
+        // An application that may not use the cache at all must still be able to cast the bean.
+        Class<?> needed = isSelected || source instanceof Proxy ? declared : ClassUtils.getUserClass(source);
+        DataSource proxy = DataSourceProxies.of(source, needed, observer);
         if (proxy == null) {
-            LOG.warn(
-                    "The second-level cache cannot observe the writes through the bean '{}', because {} allows no proxy. If it leads to Hibernate's"
-                            + " database, declare the bean with the type DataSource",
-                    name,
-                    declared.getName());
+            addUnobserved(name, needed);
             return source;
         }
         observer.addDataSource();
         return proxy;
+    }
+
+    private void addUnobserved(String name, Class<?> declared) {
+        observer.addUnobservedSource(
+                "The second-level cache serves no reads, because it cannot observe the writes through the bean '" + name
+                        + "': " + declared.getName()
+                        + " allows no proxy. Declare the bean in a @Bean method with the return type DataSource"
+                        + (isSelected ? "" : ", and set concord.hibernate.enabled=true"));
+    }
+
+    /** Another instance may write through a lazy bean before this one creates it. */
+    private void addUnobservedLazyBeans() {
+        for (String name : context.getBeanNamesForType(DataSource.class, true, false)) {
+            if (DataSourceProxies.isUnobservable(declaredType(name))) {
+                addUnobserved(name, declaredType(name));
+            }
+        }
     }
 
     /** Does not wait for the store. */
@@ -135,6 +154,7 @@ final class DataSourcePostProcessor
             if (context.getBeanNamesForType(EntityManagerFactory.class, true, false).length == 0) {
                 observer.afterFactory();
             }
+            addUnobservedLazyBeans();
             observer.afterStartup();
         }
     }

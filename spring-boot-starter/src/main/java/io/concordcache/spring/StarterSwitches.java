@@ -41,6 +41,23 @@ final class StarterSwitches {
         return Boolean.FALSE.equals(read(environment, HIBERNATE)) ? HIBERNATE : null;
     }
 
+    /** Returns whether the properties make Concord a second-level cache: by the switch, by its name, or in place of {@code hibernate-jcache}. */
+    static boolean selectsHibernateCache(Environment environment, @Nullable ClassLoader loader) {
+        Map<String, Object> jpa = Map.copyOf(HibernateStoreProperties.ofJpa(environment));
+        String factory =
+                String.valueOf(jpa.get(HibernateStoreProperties.FACTORY)).toLowerCase(Locale.ROOT);
+        boolean mayReplaceJCache = ClassUtils.isPresent(JCACHE_SETTINGS, loader)
+                && environment instanceof ConfigurableEnvironment all
+                && new ConcordProperties(all).namesCluster();
+        return enablesHibernate(environment)
+                || Boolean.TRUE.equals(
+                        Switches.tryParse(String.valueOf(jpa.get(HibernateStoreProperties.PREFIX + "automatic"))))
+                || factory.contains("concord")
+                || HibernateStoreProperties.namesStore(jpa)
+                || environment.containsProperty("concord.hibernate.uri")
+                || mayReplaceJCache;
+    }
+
     private static @Nullable Boolean read(Environment environment, String name) {
         String text = environment.getProperty(name, "").strip();
         if (text.equals("0") || text.equals("1")) { // as in Spring's own properties
@@ -62,25 +79,14 @@ final class StarterSwitches {
         }
     }
 
-    /** Matches if the properties make Concord a second-level cache: by the switch, by its name, or in place of {@code hibernate-jcache}. */
+    /** Matches unless the starter must leave Hibernate alone. Code may select Concord although no property does. */
     static final class OnHibernateCache extends SpringBootCondition {
         @Override
         public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
             Environment environment = context.getEnvironment();
-            Map<String, Object> jpa = Map.copyOf(HibernateStoreProperties.ofJpa(environment));
-            String factory =
-                    String.valueOf(jpa.get(HibernateStoreProperties.FACTORY)).toLowerCase(Locale.ROOT);
-            boolean mayReplaceJCache = ClassUtils.isPresent(JCACHE_SETTINGS, context.getClassLoader())
-                    && environment instanceof ConfigurableEnvironment all
-                    && new ConcordProperties(all).namesCluster();
-            boolean isOn = enablesHibernate(environment)
-                    || Boolean.TRUE.equals(
-                            Switches.tryParse(String.valueOf(jpa.get(HibernateStoreProperties.PREFIX + "automatic"))))
-                    || factory.contains("concord")
-                    || HibernateStoreProperties.namesStore(jpa)
-                    || environment.containsProperty("concord.hibernate.uri")
-                    || mayReplaceJCache;
-            return new ConditionOutcome(isOn, "Concord as the second-level cache is " + isOn);
+            boolean isOn = disablingHibernate(environment) == null
+                    || selectsHibernateCache(environment, context.getClassLoader());
+            return new ConditionOutcome(isOn, "Concord as the second-level cache is " + (isOn ? "possible" : "off"));
         }
     }
 

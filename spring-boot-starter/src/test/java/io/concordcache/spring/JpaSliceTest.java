@@ -176,7 +176,8 @@ class JpaSliceTest {
     void withoutBothSettingsTheSliceHasNoStore() throws Exception {
         Consumer<ApplicationContext> isUncached = context -> {
             assertThat(hits(context)).isZero();
-            assertThat(context.getBeanDefinitionNames()).noneMatch(name -> name.startsWith("concord"));
+            assertThat(context.getBeanDefinitionNames())
+                    .noneMatch(name -> name.startsWith("concord") && !name.equals(DataSourcePostProcessor.BEAN));
         };
         run(Slice.class, isUncached);
         run(Slice.class, isUncached, ENABLED, "concord.enabled=false");

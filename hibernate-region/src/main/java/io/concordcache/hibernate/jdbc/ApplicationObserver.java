@@ -3,15 +3,24 @@ package io.concordcache.hibernate.jdbc;
 import io.concordcache.hibernate.sql.SqlSyntax;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Observes the data sources that a framework provides to one application, from before its session factories start. Thread-safe. */
 public final class ApplicationObserver implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ApplicationObserver.class);
+
     private final JdbcObserver connections = new JdbcObserver();
     private final List<Subscriber> factories = new CopyOnWriteArrayList<>();
     private final StartupRegions regions;
     private final Runnable endStartup;
+    private final Set<String> unobserved = new CopyOnWriteArraySet<>();
+    private final boolean seesStartup;
+    private volatile boolean isActive;
     private volatile boolean hasDataSources;
     private volatile boolean isStarted;
     private volatile boolean hasFactory;
@@ -23,8 +32,26 @@ public final class ApplicationObserver implements AutoCloseable {
      *     writes before they start
      */
     public ApplicationObserver(Supplier<Map<String, Object>> properties) {
+        this(properties, true);
+    }
+
+    private ApplicationObserver(Supplier<Map<String, Object>> properties, boolean seesStartup) {
+        this.seesStartup = seesStartup;
+        isActive = seesStartup;
         regions = new StartupRegions(properties);
-        endStartup = connections.subscribe(new StartupSubscriber(regions, factories, SqlSyntax.UNKNOWN));
+        endStartup = seesStartup
+                ? connections.subscribe(new StartupSubscriber(regions, factories, SqlSyntax.UNKNOWN))
+                : () -> {};
+    }
+
+    /** Creates the observer of an application that may not use this cache. It becomes active with the first session factory that does. */
+    public static ApplicationObserver onStandby() {
+        return new ApplicationObserver(Map::of, false);
+    }
+
+    /** Returns whether the framework must pass the connections that it lends now to {@link #connections}. */
+    public boolean isActive() {
+        return isActive;
     }
 
     /** Returns the observers in the properties of a session factory. */
@@ -43,11 +70,30 @@ public final class ApplicationObserver implements AutoCloseable {
         hasDataSources = true;
     }
 
-    /** Follows the subscription of a session factory, and returns whether its regions must be cleared, because it has missed a write. */
+    /** Records a data source whose connections the framework cannot pass. Its writes could leave any entry stale, so the caches serve no more reads. */
+    public synchronized void addUnobservedSource(String warning) {
+        if (unobserved.add(warning) && isActive) {
+            LOG.warn(warning);
+        }
+    }
+
+    public boolean hasUnobservedSource() {
+        return !unobserved.isEmpty();
+    }
+
+    private synchronized void activate() {
+        if (!isActive) {
+            isActive = true;
+            unobserved.forEach(LOG::warn);
+        }
+    }
+
+    /** Follows the subscription of a session factory, and returns whether its regions must be cleared, because it may have missed a write. */
     public boolean admit(Subscriber factory) {
+        activate();
         factories.add(factory);
         afterFactory();
-        return regions.wereRequested();
+        return regions.wereRequested() || (!seesStartup && hasDataSources);
     }
 
     /** Follows the start of a session factory, whichever cache it has. Also tells that the application has none. */

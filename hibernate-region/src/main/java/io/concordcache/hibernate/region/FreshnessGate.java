@@ -35,6 +35,7 @@ public final class FreshnessGate {
     private volatile @Nullable Scope scope;
     private volatile @Nullable Poll lastPoll;
     private volatile BooleanSupplier check = () -> false;
+    private volatile BooleanSupplier ownWrites = () -> true;
 
     public FreshnessGate(SqlChangeSettings settings) {
         isEnabled = settings.isEnabled();
@@ -44,6 +45,16 @@ public final class FreshnessGate {
     /** Connects the database check, which may block briefly. Until then, all reads are denied. */
     public void requireCheck(BooleanSupplier allowsHits) {
         check = allowsHits;
+    }
+
+    /** Connects the test of whether the cache sees all writes of its own application. */
+    public void requireOwnWrites(BooleanSupplier areSeen) {
+        ownWrites = areSeen;
+    }
+
+    /** Without them, no value may be stored either, because other instances would hit it. */
+    boolean seesOwnWrites() {
+        return ownWrites.getAsBoolean();
     }
 
     /**

@@ -17,7 +17,7 @@ public final class ValueTag {
         this.signature = signature;
     }
 
-    /** Returns whether values may be read and stored; once true, stays true. */
+    /** Returns whether values may be read and stored. */
     public boolean isAvailable() {
         if (tag == null && !context.settings().invalidateOnly()) {
             String database = context.database().identity();
@@ -26,7 +26,7 @@ public final class ValueTag {
                 tag = context.values().tag(shape, database);
             }
         }
-        return tag != null;
+        return tag != null && context.freshness().seesOwnWrites();
     }
 
     /** Returns why the tag is not {@linkplain #isAvailable available}. */
@@ -34,7 +34,7 @@ public final class ValueTag {
         return context.settings().invalidateOnly() ? MissReason.BYPASSED_INVALIDATE_ONLY : MissReason.BYPASSED_MAPPING;
     }
 
-    /** Returns the tag, which must be {@linkplain #isAvailable available}. */
+    /** Returns the tag, which must have been {@linkplain #isAvailable available}. */
     public long get() {
         return Objects.requireNonNull(tag);
     }

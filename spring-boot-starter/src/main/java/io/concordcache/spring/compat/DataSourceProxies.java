@@ -15,6 +15,7 @@ import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopConfigException;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.SmartDataSource;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -49,8 +50,18 @@ public final class DataSourceProxies {
                 factory.setProxyTargetClass(false); // it is sealed, or has only private constructors
             }
         }
-        boolean needsClass = !declared.isInterface() && DataSource.class.isAssignableFrom(declared);
-        return needsClass ? null : (DataSource) factory.getProxy(loader);
+        return needsClass(declared) ? null : (DataSource) factory.getProxy(loader);
+    }
+
+    /** Returns whether a data source of this declared type is certain to remain unobserved. */
+    public static boolean isUnobservable(Class<?> declared) {
+        return needsClass(declared)
+                && !allowsSubclass(declared)
+                && !DelegatingDataSource.class.isAssignableFrom(declared);
+    }
+
+    private static boolean needsClass(Class<?> declared) {
+        return !declared.isInterface() && DataSource.class.isAssignableFrom(declared);
     }
 
     /** A final method would run on the proxy, whose fields are null. */
@@ -105,6 +116,7 @@ public final class DataSourceProxies {
             Object result = invocation.proceed();
             sharePoolWith(proxy);
             if (result instanceof Connection connection
+                    && observer.isActive()
                     && invocation.getMethod().getReturnType().isInterface()) {
                 return target instanceof SmartDataSource smart && !smart.shouldClose(connection)
                         ? observeSingle(connection)

@@ -4,6 +4,7 @@ import static io.concordcache.spring.jdbc.Shop.price;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.pool.ProxyConnection;
 import io.concordcache.hibernate.SharedServers;
 import io.concordcache.hibernate.stress.Database;
 import io.concordcache.spring.Boot;
@@ -26,7 +27,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 import org.slf4j.Logger;
-import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
@@ -37,6 +37,9 @@ import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 
 /** Data source beans of each kind are observed, and keep working. */
 @Timeout(120)
@@ -81,10 +84,45 @@ class DataSourceBeansTest {
     void dataSourcesAreObservedOnlyIfConcordIsTheCache() {
         Shop.withoutSwitch(url)
                 .withPropertyValues("spring.jpa.properties.hibernate.cache.use_query_cache=false")
+                .run(context -> {
+                    try (Connection connection =
+                            context.getBean(HikariDataSource.class).getConnection()) {
+                        assertThat(connection).isInstanceOf(ProxyConnection.class);
+                    }
+                });
+        Shop.withoutSwitch(url)
+                .withBean(DataSource.class, () -> finalClass(url))
+                .withPropertyValues("spring.jpa.properties.hibernate.cache.use_query_cache=false")
+                .run(context -> assertThat(context.getBean(DataSource.class)).isInstanceOf(JdbcDataSource.class));
+        Shop.withoutSwitch(url)
+                .withPropertyValues(
+                        "concord.hibernate.enabled=false",
+                        "spring.jpa.properties.hibernate.cache.use_query_cache=false")
                 .run(context ->
                         assertThat(context.getBean(DataSource.class)).isExactlyInstanceOf(HikariDataSource.class));
         Shop.withoutSwitch(url)
                 .withPropertyValues("spring.jpa.properties.hibernate.cache.region.factory_class=concord")
+                .run(context -> new Shop(context).assertSeesJdbcWrites());
+    }
+
+    @Configuration
+    static class SelectedByCode {
+        @Bean
+        LocalContainerEntityManagerFactoryBean entityManagerFactory(DataSource source, PersistenceManagedTypes types) {
+            var bean = new LocalContainerEntityManagerFactoryBean();
+            bean.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+            bean.setDataSource(source);
+            bean.setManagedTypes(types);
+            bean.setJpaPropertyMap(
+                    Map.of("hibernate.cache.region.factory_class", "concord", "hibernate.generate_statistics", "true"));
+            return bean;
+        }
+    }
+
+    @Test
+    void dataSourcesAreObservedIfOnlyCodeSelectsConcord() {
+        Shop.withoutSwitch(url)
+                .withUserConfiguration(SelectedByCode.class)
                 .run(context -> new Shop(context).assertSeesJdbcWrites());
     }
 
@@ -146,19 +184,6 @@ class DataSourceBeansTest {
         });
     }
 
-    @Configuration
-    static class FinalClass {
-        @Bean
-        JdbcDataSource reports() {
-            return finalClass(Shop.database());
-        }
-
-        @Bean
-        JdbcTemplate reportsTemplate(JdbcDataSource reports) {
-            return new JdbcTemplate(reports);
-        }
-    }
-
     private static JdbcDataSource finalClass(String url) {
         JdbcDataSource source = new JdbcDataSource();
         source.setURL(url);
@@ -167,21 +192,34 @@ class DataSourceBeansTest {
     }
 
     @Test
-    void aFinalClassIsObservedUnlessItIsTheDeclaredType() {
+    void aFinalClassIsObservedIfItIsDeclaredAsDataSource() {
         JdbcDataSource original = finalClass(url);
-        try (StarterWarnings log = new StarterWarnings()) {
+        with(original).run(context -> {
+            Shop shop = new Shop(context);
+            shop.assertSeesJdbcWrites();
+            assertThat(shop.source.unwrap(JdbcDataSource.class)).isSameAs(original);
+            assertThat(shop.source.unwrap(DataSource.class)).isSameAs(shop.source);
+        });
+    }
+
+    /** Another instance may have created a lazy bean already. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDeclaredFinalClassStopsTheHits(boolean isLazy) {
+        try (StarterWarnings log = new StarterWarnings("io.concordcache")) {
             Shop.application(url)
-                    .withBean("dataSource", DataSource.class, () -> original, bean -> bean.setPrimary(true))
-                    .withUserConfiguration(FinalClass.class)
+                    .withBean("dataSource", DataSource.class, () -> finalClass(url), bean -> bean.setPrimary(true))
+                    .withBean("reports", JdbcDataSource.class, () -> finalClass(url), bean -> bean.setLazyInit(isLazy))
                     .run(context -> {
                         Shop shop = new Shop(context);
-                        shop.assertSeesJdbcWrites();
-                        assertThat(shop.source.unwrap(JdbcDataSource.class)).isSameAs(original);
-                        assertThat(shop.source.unwrap(DataSource.class)).isSameAs(shop.source);
-                        assertThat(AopUtils.isAopProxy(context.getBean(JdbcDataSource.class)))
-                                .isFalse();
+                        assertThat(shop.read(price(1))).isEqualTo(10);
+                        assertThat(shop.hits(price(1), 10)).isFalse();
+                        new JdbcTemplate(context.getBean(JdbcDataSource.class)).update(Shop.RAISE);
+                        assertThat(shop.read(price(1))).isEqualTo(12);
                     });
-            assertThat(log.messages()).singleElement().asString().contains("bean 'reports'");
+            assertThat(log.messages())
+                    .filteredOn(line -> line.contains("bean 'reports'"))
+                    .hasSize(1);
         }
     }
 
