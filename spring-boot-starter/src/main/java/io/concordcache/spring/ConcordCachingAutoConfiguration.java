@@ -45,6 +45,7 @@ public class ConcordCachingAutoConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    @ConditionalOnClass(name = "javax.sql.DataSource")
     static MigrationPostProcessor concordMigrationPostProcessor(ConfigurableListableBeanFactory beans) {
         return new MigrationPostProcessor(beans);
     }

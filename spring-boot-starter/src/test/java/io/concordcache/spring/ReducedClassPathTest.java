@@ -52,10 +52,10 @@ class ReducedClassPathTest {
                 urls.add(path.toUri().toURL());
             }
         }
-        try (URLClassLoader loader =
-                new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+        try (URLClassLoader loader = new URLClassLoader(urls.toArray(URL[]::new), new PlatformWithoutJdbc())) {
             assertThat(ClassUtils.isPresent(TRANSACTIONS, loader)).isEqualTo(hasTransactions);
             assertThat(List.of(
+                            "java.sql.SQLException",
                             "org.hibernate.Session",
                             "org.springframework.jdbc.core.JdbcTemplate",
                             "reactor.core.publisher.Mono"))
@@ -67,6 +67,21 @@ class ReducedClassPathTest {
             assertThat((List<?>) ContextLoaders.call(loader, application))
                     .as("warnings")
                     .isEmpty();
+        }
+    }
+
+    /** Stands for a runtime image without the module {@code java.sql}. */
+    private static final class PlatformWithoutJdbc extends ClassLoader {
+        PlatformWithoutJdbc() {
+            super(getPlatformClassLoader());
+        }
+
+        @Override
+        protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+            if (name.startsWith("java.sql.") || name.startsWith("javax.sql.")) {
+                throw new ClassNotFoundException(name);
+            }
+            return super.loadClass(name, resolve);
         }
     }
 

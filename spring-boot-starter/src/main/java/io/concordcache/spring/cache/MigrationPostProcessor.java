@@ -4,6 +4,8 @@ import io.concordcache.jcache.AnnotationSupport;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.spring.compat.MigrationHistory;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -13,11 +15,11 @@ import org.springframework.cache.CacheManager;
 import org.springframework.cache.jcache.JCacheCacheManager;
 import org.springframework.core.PriorityOrdered;
 
-/** Discards the results of annotated methods if Flyway or Liquibase has migrated the database during the startup. Thread-safe. */
+/** Discards the results of annotated methods if Flyway or Liquibase has migrated the database while its beans were created. Needs JDBC. Thread-safe. */
 public final class MigrationPostProcessor implements BeanPostProcessor, PriorityOrdered, SmartInitializingSingleton {
     private final ListableBeanFactory beans;
     private final Queue<MigrationHistory> histories = new ConcurrentLinkedQueue<>();
-    private final Queue<ConcordCacheManager> managers = new ConcurrentLinkedQueue<>();
+    private final Set<ConcordCacheManager> managers = ConcurrentHashMap.newKeySet();
     private volatile boolean isStarted;
 
     public MigrationPostProcessor(ListableBeanFactory beans) {
@@ -32,14 +34,22 @@ public final class MigrationPostProcessor implements BeanPostProcessor, Priority
 
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
-        if (isStarted) {
-            return bean;
-        }
-        if (bean instanceof JCacheCacheManager spring && spring.getCacheManager() instanceof ConcordCacheManager own) {
+        Object provider = bean instanceof JCacheCacheManager spring ? spring.getCacheManager() : bean;
+        if (provider instanceof ConcordCacheManager own) {
             managers.add(own);
         } else if (MigrationHistory.isTool(bean)
+                && (!isStarted || (beans.containsBeanDefinition(name) && beans.isSingleton(name)))
                 && beans.getBeanNamesForType(CacheManager.class, true, false).length > 0) {
             histories.add(new MigrationHistory(bean));
+        }
+        return bean;
+    }
+
+    /** With lazy initialization, the migrations run when the first bean needs the database. */
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (isStarted && MigrationHistory.mayHaveMigrated(bean)) {
+            discardIfMigrated();
         }
         return bean;
     }
@@ -47,11 +57,15 @@ public final class MigrationPostProcessor implements BeanPostProcessor, Priority
     @Override
     public void afterSingletonsInstantiated() {
         isStarted = true;
-        if (!managers.isEmpty() && histories.stream().anyMatch(MigrationHistory::hasChanged)) {
+        discardIfMigrated();
+    }
+
+    private void discardIfMigrated() {
+        managers.removeIf(ConcordCacheManager::isClosed);
+        if (!managers.isEmpty() && histories.removeIf(MigrationHistory::hasChanged)) {
             LoggerFactory.getLogger(MigrationPostProcessor.class)
                     .info("The database has been migrated, so cached methods ignore their earlier results");
             managers.forEach(AnnotationSupport::discardResults);
         }
-        histories.clear();
     }
 }

@@ -52,6 +52,11 @@ public final class MigrationHistory {
         return toolOf(bean) != null;
     }
 
+    /** Returns whether the initialization of a bean can run migrations. Spring Boot 3 and 4 have Flyway's initializer in different packages. */
+    public static boolean mayHaveMigrated(Object bean) {
+        return isTool(bean) || bean.getClass().getName().endsWith(".FlywayMigrationInitializer");
+    }
+
     private static @Nullable Tool toolOf(Object bean) {
         for (Class<?> type = bean.getClass(); type != null; type = type.getSuperclass()) {
             for (Tool tool : TOOLS) {

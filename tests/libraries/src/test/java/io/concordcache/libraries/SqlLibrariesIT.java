@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.IntConsumer;
+import javax.cache.configuration.MutableConfiguration;
 import org.apache.ibatis.annotations.Param;
 import org.apache.ibatis.annotations.Select;
 import org.apache.ibatis.annotations.Update;
@@ -37,16 +38,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.mybatis.spring.SqlSessionTemplate;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.jcache.JCacheCacheManager;
+import org.springframework.cache.transaction.TransactionAwareCacheManagerProxy;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Profile;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -95,6 +100,15 @@ class SqlLibrariesIT {
         @Bean
         PersistenceManagedTypes entities() {
             return PersistenceManagedTypes.of(Product.class.getName());
+        }
+
+        @Bean
+        @Profile("decorated")
+        CacheManager decoratedManager(javax.cache.CacheManager concord) {
+            if (concord.getCache("prices") == null) {
+                concord.createCache("prices", new MutableConfiguration<>());
+            }
+            return new TransactionAwareCacheManagerProxy(new JCacheCacheManager(concord));
         }
     }
 
@@ -221,6 +235,31 @@ class SqlLibrariesIT {
         assertThat(cachedPrice(upgraded)).as("a hit").isEqualTo(1100);
         assertThat(upgraded.getBean(CacheManager.class).getCache("prices").get("direct", String.class))
                 .isEqualTo("kept");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"flyway", "liquibase"})
+    void aLazyMigrationDiscardsTheResultsOfMethods(String tool) throws IOException {
+        String url = createDatabase("H2");
+        String[] lazy = {
+            "--concord.hibernate.enabled=false",
+            "--spring.main.lazy-initialization=true",
+            "--spring.autoconfigure.exclude=org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration"
+        };
+        ApplicationContext running = start(url, tool, 1, () -> {}, lazy);
+        assertThat(cachedPrice(running)).isEqualTo(10);
+        running.getBean(JdbcTemplate.class).update("update product set price = 11 where id = 1");
+
+        assertThat(cachedPrice(start(url, tool, 1, () -> {}, lazy))).as("a hit").isEqualTo(10);
+        assertThat(cachedPrice(start(url, tool, 2, () -> {}, lazy))).isEqualTo(1100);
+    }
+
+    @Test
+    void aMigrationDiscardsTheResultsBehindADecoratedManager() throws IOException {
+        String url = createDatabase("H2");
+        String[] decorated = {"--concord.hibernate.enabled=false", "--spring.profiles.active=decorated"};
+        assertThat(cachedPrice(start(url, "flyway", 1, () -> {}, decorated))).isEqualTo(10);
+        assertThat(cachedPrice(start(url, "flyway", 2, () -> {}, decorated))).isEqualTo(1000);
     }
 
     @Test
