@@ -84,7 +84,10 @@ final class DataSourcePostProcessor
         if (beans.containsBeanDefinition(name)
                 && beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition bean) {
             if (bean.getResolvedFactoryMethod() instanceof Method factory) {
-                return factory.getReturnType();
+                // Spring Boot declares Oracle UCP with a class that allows no proxy. Applications use its interface.
+                return factory.getDeclaringClass().getName().startsWith("org.springframework.boot.")
+                        ? DataSource.class
+                        : factory.getReturnType();
             }
             if (bean.hasBeanClass()) {
                 return bean.getBeanClass();

@@ -67,6 +67,7 @@ public final class RowVisibility {
     }
 
     private final CacheMapping mapping;
+    private final boolean seesSwitches;
     private final Set<String> reported = ConcurrentHashMap.newKeySet();
     private final Set<String> users = ConcurrentHashMap.newKeySet();
     private final Set<String> restrictedForUsers = ConcurrentHashMap.newKeySet();
@@ -79,7 +80,9 @@ public final class RowVisibility {
     private volatile @Nullable SearchPath poolPath;
     private volatile @Nullable State state;
 
-    RowVisibility(CacheMapping mapping, boolean isEnabled) {
+    /** @param seesSwitches whether {@link #stopSharing} precedes any use of another search path */
+    RowVisibility(CacheMapping mapping, boolean isEnabled, boolean seesSwitches) {
+        this.seesSwitches = seesSwitches;
         this.mapping = mapping;
         this.isEnabled = isEnabled;
     }
@@ -175,9 +178,8 @@ public final class RowVisibility {
         Set<String> differing = new HashSet<>();
         schema.traits().forEach((table, traits) -> {
             Set<String> schemas = traits.schemas();
-            // A pool's hook can set another search path for any caller, and a hit takes no connection that would show
-            // it.
-            if (schemas.size() > 1 || (!schemas.isEmpty() && pool.resolve(schemas) == null)) {
+            // A pool's hook can set another search path, and a hit takes no connection that would show it.
+            if ((schemas.size() > 1 && !seesSwitches) || (!schemas.isEmpty() && pool.resolve(schemas) == null)) {
                 differing.add(table);
             }
         });

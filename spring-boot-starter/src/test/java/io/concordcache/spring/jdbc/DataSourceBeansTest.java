@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 import org.slf4j.Logger;
 import org.springframework.beans.BeanWrapperImpl;
+import org.springframework.boot.fixture.FinalSetterPoolConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -202,6 +203,18 @@ class DataSourceBeansTest {
         });
     }
 
+    @Test
+    void aPoolWithAFinalMethodIsObservedIfSpringBootDeclaresIt() {
+        Shop.application(url)
+                .withUserConfiguration(FinalSetterPoolConfiguration.class)
+                .run(context -> {
+                    new Shop(context).assertSeesJdbcWrites();
+                    var pool = context.getBean(FinalSetterPoolConfiguration.Pool.class);
+                    pool.setToken("new");
+                    assertThat(pool.token()).isEqualTo("new");
+                });
+    }
+
     /** Another instance may have created a lazy bean already. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -263,6 +276,44 @@ class DataSourceBeansTest {
                     assertThat(shop.read(price(1))).isEqualTo(10);
                     single.getConnection().commit();
                     shop.awaitHit(price(1), 12);
+                });
+    }
+
+    /** Returns the URL of a database whose schema {@code other} has the same tables, with the price 7. */
+    private static String withTwinSchema() throws IOException {
+        String postgresql = SharedServers.take(Database.POSTGRESQL).createDatabase();
+        Shop.fill(postgresql);
+        new JdbcTemplate(new DriverManagerDataSource(postgresql)).execute("""
+                create schema other;
+                create table other.product as select id, 7 as price, name from product""");
+        return postgresql;
+    }
+
+    private static void assertASwitchGetsItsOwnRows(Shop shop) {
+        Object price = shop.read(entities -> {
+            shop.jdbc.execute("set local search_path = other, public");
+            return price(1).apply(entities);
+        });
+        assertThat(price).isEqualTo(7);
+        assertThat(shop.read(price(1))).isEqualTo(10);
+    }
+
+    @Test
+    @Tag("system")
+    void aTwinSchemaCostsNoHitsWithSpringBootsPool() throws IOException {
+        String postgresql = withTwinSchema();
+        Shop.application(postgresql).run(context -> {
+            Shop shop = new Shop(context);
+            shop.awaitHit(price(1), 10);
+            assertASwitchGetsItsOwnRows(shop);
+        });
+        // With this setting, Concord does not look for switches.
+        Shop.application(postgresql)
+                .withPropertyValues("concord.hibernate.database=shop")
+                .run(context -> {
+                    Shop shop = new Shop(context);
+                    assertThat(shop.read(price(1))).isEqualTo(10);
+                    assertASwitchGetsItsOwnRows(shop);
                 });
     }
 
