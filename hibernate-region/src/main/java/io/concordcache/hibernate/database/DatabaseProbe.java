@@ -70,8 +70,7 @@ public final class DatabaseProbe {
                 mapping,
                 settings.visibility().rowLevelSecurity() == DatabaseSettings.Handling.RESPECT
                         && factory.getJdbcServices().getDialect() instanceof PostgreSQLDialect
-                        && !CacheMapping.hasTenants(factory),
-                settings.database().isEmpty() && ConnectionSources.showsAllSwitches(factory));
+                        && !CacheMapping.hasTenants(factory));
         known = new KnownSchema(factory, mapping, visibility);
         lateTables = new LateTables(factory, mapping, known, visibility);
         refresher = new CatalogRefresher(factory, known, lateTables);

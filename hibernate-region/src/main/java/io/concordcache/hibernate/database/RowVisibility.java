@@ -67,7 +67,6 @@ public final class RowVisibility {
     }
 
     private final CacheMapping mapping;
-    private final boolean seesSwitches;
     private final Set<String> reported = ConcurrentHashMap.newKeySet();
     private final Set<String> users = ConcurrentHashMap.newKeySet();
     private final Set<String> restrictedForUsers = ConcurrentHashMap.newKeySet();
@@ -80,9 +79,7 @@ public final class RowVisibility {
     private volatile @Nullable SearchPath poolPath;
     private volatile @Nullable State state;
 
-    /** @param seesSwitches whether {@link #stopSharing} precedes any use of another search path */
-    RowVisibility(CacheMapping mapping, boolean isEnabled, boolean seesSwitches) {
-        this.seesSwitches = seesSwitches;
+    RowVisibility(CacheMapping mapping, boolean isEnabled) {
         this.mapping = mapping;
         this.isEnabled = isEnabled;
     }
@@ -179,7 +176,7 @@ public final class RowVisibility {
         schema.traits().forEach((table, traits) -> {
             Set<String> schemas = traits.schemas();
             // A pool's hook can set another search path, and a hit takes no connection that would show it.
-            if ((schemas.size() > 1 && !seesSwitches) || (!schemas.isEmpty() && pool.resolve(schemas) == null)) {
+            if (schemas.size() > 1 || (!schemas.isEmpty() && pool.resolve(schemas) == null)) {
                 differing.add(table);
             }
         });

@@ -279,44 +279,6 @@ class DataSourceBeansTest {
                 });
     }
 
-    /** Returns the URL of a database whose schema {@code other} has the same tables, with the price 7. */
-    private static String withTwinSchema() throws IOException {
-        String postgresql = SharedServers.take(Database.POSTGRESQL).createDatabase();
-        Shop.fill(postgresql);
-        new JdbcTemplate(new DriverManagerDataSource(postgresql)).execute("""
-                create schema other;
-                create table other.product as select id, 7 as price, name from product""");
-        return postgresql;
-    }
-
-    private static void assertASwitchGetsItsOwnRows(Shop shop) {
-        Object price = shop.read(entities -> {
-            shop.jdbc.execute("set local search_path = other, public");
-            return price(1).apply(entities);
-        });
-        assertThat(price).isEqualTo(7);
-        assertThat(shop.read(price(1))).isEqualTo(10);
-    }
-
-    @Test
-    @Tag("system")
-    void aTwinSchemaCostsNoHitsWithSpringBootsPool() throws IOException {
-        String postgresql = withTwinSchema();
-        Shop.application(postgresql).run(context -> {
-            Shop shop = new Shop(context);
-            shop.awaitHit(price(1), 10);
-            assertASwitchGetsItsOwnRows(shop);
-        });
-        // With this setting, Concord does not look for switches.
-        Shop.application(postgresql)
-                .withPropertyValues("concord.hibernate.database=shop")
-                .run(context -> {
-                    Shop shop = new Shop(context);
-                    assertThat(shop.read(price(1))).isEqualTo(10);
-                    assertASwitchGetsItsOwnRows(shop);
-                });
-    }
-
     @Test
     @Tag("system")
     void copyWorksAndIsSeen() throws IOException {

@@ -13,7 +13,6 @@ import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.sql.CommonDataSource;
@@ -38,10 +37,6 @@ public record ConnectionSources(
     private static final int MAX_DEPTH = 16;
     private static final String SPRING = "org.springframework.jdbc.datasource.";
     private static final String SINGLE_CONNECTION = SPRING + "SingleConnectionDataSource";
-
-    private static final String HIKARI = "com.zaxxer.hikari.HikariDataSource";
-    private static final String ADVISED = "org.springframework.aop.framework.Advised";
-    private static final String STARTER = "io.concordcache.spring.";
 
     private static final List<String> POOLS_AND_DRIVERS = List.of(
             "com.zaxxer.hikari.",
@@ -103,7 +98,7 @@ public record ConnectionSources(
 
     /** The advice of Spring's proxies that leaves the choice to their target. */
     private static final List<String> ADVICE =
-            List.of(STARTER, "org.springframework.aop.interceptor.ExposeInvocationInterceptor");
+            List.of("io.concordcache.spring.", "org.springframework.aop.interceptor.ExposeInvocationInterceptor");
 
     /** The methods by which a subclass can choose. */
     private static final Pattern CHOICE =
@@ -156,36 +151,6 @@ public record ConnectionSources(
         return unlisted != null || isRouter;
     }
 
-    /**
-     * Returns whether no code can switch a PostgreSQL connection unobserved. That is known of Hikari, which has no hooks, if it has only the starter's
-     * proxy above it and only the driver below it.
-     */
-    public static boolean showsAllSwitches(SessionFactoryImplementor factory) {
-        ConnectionProvider provider = factory.getSessionFactoryOptions().isMultiTenancyEnabled()
-                ? null
-                : factory.getServiceRegistry().getService(ConnectionProvider.class);
-        DataSource source = provider == null ? null : dataSourceOf(provider);
-        Class<?> advised = source == null ? null : interfaceOf(source.getClass(), ADVISED);
-        if (source == null || advised == null || of(factory).mayChoose()) {
-            return false;
-        }
-        try {
-            List<Object> pools = targetOfAdvised(source, advised, advice -> advice.startsWith(STARTER));
-            return !pools.isEmpty() && isHikariOnDriver(pools.getFirst());
-        } catch (ReflectiveOperationException | RuntimeException | LinkageError _) {
-            return false;
-        }
-    }
-
-    private static boolean isHikariOnDriver(Object pool) throws ReflectiveOperationException {
-        Class<?> type = pool.getClass();
-        return type.getName().equals(HIKARI)
-                && type.getMethod("getDataSource").invoke(pool) == null
-                && type.getMethod("getDataSourceClassName").invoke(pool) == null
-                && type.getMethod("getJdbcUrl").invoke(pool) instanceof String url
-                && url.startsWith("jdbc:postgresql:");
-    }
-
     private static @Nullable DataSource dataSourceOf(ConnectionProvider provider) {
         try {
             return provider.isUnwrappableAs(DataSource.class) ? provider.unwrap(DataSource.class) : null;
@@ -220,10 +185,9 @@ public record ConnectionSources(
             if (bean != null) {
                 return List.of(bean.getMethod("arc_contextualInstance").invoke(source));
             }
-            Class<?> advised = interfaceOf(source.getClass(), ADVISED);
+            Class<?> advised = interfaceOf(source.getClass(), "org.springframework.aop.framework.Advised");
             if (advised != null) {
-                return targetOfAdvised(
-                        source, advised, advice -> isListed(advice, ADVICE) || isListed(advice, WRAPPERS));
+                return targetOfAdvised(source, advised);
             }
             return listedAncestor(code.getClass(), WRAPPERS) == null ? List.of() : dataSourcesIn(code);
         } catch (ReflectiveOperationException | RuntimeException | LinkageError _) {
@@ -231,8 +195,7 @@ public record ConnectionSources(
         }
     }
 
-    private static List<Object> targetOfAdvised(Object proxy, Class<?> advised, Predicate<String> isPassive)
-            throws ReflectiveOperationException {
+    private static List<Object> targetOfAdvised(Object proxy, Class<?> advised) throws ReflectiveOperationException {
         Method advisors = advised.getMethod("getAdvisors");
         for (Object advisor : (Object[]) advisors.invoke(proxy)) {
             String advice = advisors.getReturnType()
@@ -241,7 +204,7 @@ public record ConnectionSources(
                     .invoke(advisor)
                     .getClass()
                     .getName();
-            if (!isPassive.test(advice)) {
+            if (!isListed(advice, ADVICE) && !isListed(advice, WRAPPERS)) {
                 return List.of();
             }
         }
