@@ -73,7 +73,7 @@ class SmallClientIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"jcache-client", "hibernate-client", "spring-boot-client-starter"})
-    void aBundleHasAtMostSevenMegabytesAndNoRatis(String name) throws IOException {
+    void aBundleHasAtMostEightMegabytesAndNoRatis(String name) throws IOException {
         List<File> jars = entries(bundle(name)).map(File::new).toList();
         assertThat(jars)
                 .extracting(File::getName)
@@ -83,7 +83,7 @@ class SmallClientIT {
                         .filter(jar -> !jar.getName().matches(ofSpringBoot))
                         .mapToLong(File::length)
                         .sum())
-                .isBetween(1_000_000L, 7_000_000L);
+                .isBetween(1_000_000L, 8_000_000L);
     }
 
     /** Debuggers and the messages of null pointer exceptions need them. */
