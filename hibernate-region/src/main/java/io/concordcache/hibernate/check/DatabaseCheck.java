@@ -62,7 +62,7 @@ public final class DatabaseCheck implements AutoCloseable {
     private final boolean isShared;
     private final Demands demands = new Demands();
     private final CheckSchedule schedule = new CheckSchedule(LeaseClock.nanos());
-    private final PrimaryTracker primaries = new PrimaryTracker(this::onNewPrimary);
+    private final PrimaryTracker primaries = new PrimaryTracker(this::onNewPrimary, LeaseClock::nanos);
     private final HeldEverything held;
     private final EarlySwitches earlySwitches;
     private final CacheClaim claim;
@@ -343,7 +343,7 @@ public final class DatabaseCheck implements AutoCloseable {
     }
 
     private void begin(Baseline baseline) throws SQLException {
-        primaries.onPrimary(baseline.fingerprint().primary());
+        primaries.begin(baseline.fingerprint().primary());
         schedule.onAnswer(baseline.readAtNanos());
         schedule.onComparison(baseline.readAtNanos(), baseline.readAtNanos());
         String identity = probe.identity();

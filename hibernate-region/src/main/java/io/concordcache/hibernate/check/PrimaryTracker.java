@@ -8,14 +8,22 @@ import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Notices a new primary, because a failover or restart breaks connections. Asks each physical connection once. Thread-safe. */
+/** Notices a change of the primary, because a failover or restart breaks connections. Asks each physical connection once. Thread-safe. */
 final class PrimaryTracker {
     private static final Logger LOG = LoggerFactory.getLogger(PrimaryTracker.class);
     private static final int MAX_PRIMARIES = 1_000;
+
+    /** More returns to known primaries without a quiet period are those of a cluster with several, which must not clear the cache all the time. */
+    private static final int MAX_RETURNS = 4;
+
+    /** Exceeds the usual lifetime of a pooled connection, after which a cluster's connections move. */
+    private static final long QUIET_NANOS = TimeUnit.HOURS.toNanos(1);
 
     /** Where a connection leads. */
     enum Origin {
@@ -26,27 +34,53 @@ final class PrimaryTracker {
         OTHER
     }
 
-    private final Runnable onNewPrimary;
+    private final Runnable onChange;
+    private final LongSupplier nanos;
     private final Map<Connection, Origin> origins = DriverConnections.newMap();
 
-    /** All that have been seen, because a cluster with several primaries would otherwise clear the cache all the time. Guarded by this. */
+    /** All that have been seen. Guarded by this, like the next fields. */
     private final Set<String> primaries = new HashSet<>();
 
     private boolean hasBaseline;
+    private @Nullable String current;
+    private long changedAtNanos;
+    private int returns;
 
-    PrimaryTracker(Runnable onNewPrimary) {
-        this.onNewPrimary = onNewPrimary;
+    PrimaryTracker(Runnable onChange, LongSupplier nanos) {
+        this.onChange = onChange;
+        this.nanos = nanos;
+        changedAtNanos = nanos.getAsLong();
     }
 
-    /** @param primary as in a fingerprint. The first call passes that of the baseline */
+    /** Takes the primary of the baseline, which is no change. Only the first call counts. */
+    synchronized void begin(@Nullable String primary) {
+        if (!hasBaseline && primary != null) {
+            primaries.add(primary);
+            current = primary;
+        }
+        hasBaseline = true;
+    }
+
+    /** @param primary as in a fingerprint */
     synchronized void onPrimary(@Nullable String primary) {
+        if (primary == null || primary.equals(current)) {
+            return;
+        }
         if (primaries.size() >= MAX_PRIMARIES) {
             primaries.clear();
         }
-        if (primary != null && primaries.add(primary) && hasBaseline) {
-            onNewPrimary.run();
+        long now = nanos.getAsLong();
+        if (now - changedAtNanos >= QUIET_NANOS) {
+            returns = 0;
         }
-        hasBaseline = true;
+        changedAtNanos = now;
+        current = primary;
+        if (primaries.add(primary)) {
+            onChange.run();
+        } else if (returns < MAX_RETURNS) {
+            returns++;
+            onChange.run();
+        }
     }
 
     synchronized Set<String> all() {
@@ -89,7 +123,7 @@ final class PrimaryTracker {
                 return Origin.OTHER; // it is asked when it is borrowed again
             } else {
                 String primary = reader.primaryBeforeUse(driver);
-                onPrimary(baseline.fingerprint().primary());
+                begin(baseline.fingerprint().primary());
                 onPrimary(primary);
                 origin = primary == null ? Origin.OTHER : Origin.PRIMARY;
             }

@@ -2,6 +2,7 @@ package io.concordcache.hibernate.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.PostgresqlReplica;
 import io.concordcache.hibernate.PostgresqlServer;
@@ -73,6 +74,29 @@ class PostgresqlCheckTest extends ServerCheckContract {
         }
         awaitHits(first, 100);
         awaitHits(second, 100);
+        closeResources();
+    }
+
+    @Test
+    @Tag("long")
+    void aReturnToAPrimaryThatHasKeptRunningEmptiesTheCache(@TempDir Path directory) throws Exception {
+        String copy = startOriginalAndCopy(directory);
+        String original = url;
+        url = original.replace(addressOf(original), addressOf(original) + "," + addressOf(copy))
+                + "&targetServerType=primary&hostRecheckSeconds=0";
+        HikariDataSource pool = pool(2);
+        SessionFactory instance = start(Map.of("hibernate.connection.datasource", pool));
+        awaitHits(instance, 100);
+
+        for (boolean isOnCopy : List.of(true, false)) {
+            DatabaseServer.execute(
+                    original,
+                    "set default_transaction_read_only = off",
+                    "alter role current_user set default_transaction_read_only = " + isOnCopy);
+            pool.getHikariPoolMXBean().softEvictConnections();
+            execute(instance, "select 1");
+            awaitHits(instance, isOnCopy ? 7 : 100);
+        }
         closeResources();
     }
 
