@@ -59,6 +59,7 @@ import io.concordcache.hibernate.store.MissLog;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.hibernate.transaction.DatabaseTraits;
+import io.concordcache.hibernate.transaction.PooledLevels;
 import io.concordcache.hibernate.transaction.SessionLocks;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.SharedTransaction;
@@ -165,6 +166,7 @@ final class SessionFactoryCache implements RegionContext {
         traits = new DatabaseTraits(
                 settings.visibility(),
                 () -> database().isolation(),
+                new PooledLevels(),
                 new SpringIsolation(options.getServiceRegistry().requireService(ClassLoaderService.class)),
                 ReplicaDetector.withSharedAnswers(),
                 () -> database().roles().hasTableWithoutTransactions(),
@@ -325,6 +327,7 @@ final class SessionFactoryCache implements RegionContext {
             DatabaseCheck checking = new DatabaseCheck(
                     this,
                     new FactoryCheck(this, created, this::regions, this::createQuerySpaces),
+                    traits.pooledLevels(),
                     !store().isPrivate());
             check = checking;
             freshness.requireCheck(checking::allowsHits);

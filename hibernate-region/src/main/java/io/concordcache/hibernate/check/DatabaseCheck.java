@@ -15,6 +15,7 @@ import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.sql.SqlSyntax;
+import io.concordcache.hibernate.transaction.PooledLevels;
 import io.concordcache.raft.log.DaemonThreads;
 import io.concordcache.raft.store.concurrent.LeaseClock;
 import java.sql.Connection;
@@ -58,6 +59,7 @@ public final class DatabaseCheck implements AutoCloseable {
     private final RegionContext context;
     private final CheckedCache cache;
     private final DatabaseProbe probe;
+    private final PooledLevels levels;
     private final boolean watchesSwitches;
     private final boolean isShared;
     private final Demands demands = new Demands();
@@ -87,7 +89,8 @@ public final class DatabaseCheck implements AutoCloseable {
     private boolean hasWarned;
 
     /** @param isShared whether other session factories can use the store */
-    public DatabaseCheck(RegionContext context, CheckedCache cache, boolean isShared) {
+    public DatabaseCheck(RegionContext context, CheckedCache cache, PooledLevels levels, boolean isShared) {
+        this.levels = levels;
         this.context = context;
         this.cache = cache;
         this.isShared = isShared;
@@ -146,12 +149,12 @@ public final class DatabaseCheck implements AutoCloseable {
     public @Nullable CheckedConnection watch(Connection connection) {
         Baseline baseline = probe.baseline();
         if (baseline == null) {
-            return new Watched(urlOf(connection), false);
+            return new Watched(connection, urlOf(connection), false);
         }
         PrimaryTracker.Origin origin = primaries.originOf(connection, baseline);
         return origin == PrimaryTracker.Origin.FOREIGN && !probe.sources().hasSeveralPools()
                 ? null
-                : new Watched(null, origin == PrimaryTracker.Origin.PRIMARY);
+                : new Watched(connection, null, origin == PrimaryTracker.Origin.PRIMARY);
     }
 
     /** Returns null if the URL cannot prove that the session factory does not use the connection. */
@@ -176,19 +179,29 @@ public final class DatabaseCheck implements AutoCloseable {
     }
 
     private final class Watched implements CheckedConnection {
+        private final Connection connection;
+
         /** Null if the connection counts as one of the session factory's. */
         private final @Nullable String url;
 
         private final boolean isPrimary;
 
-        Watched(@Nullable String url, boolean isPrimary) {
+        Watched(Connection connection, @Nullable String url, boolean isPrimary) {
+            this.connection = connection;
             this.url = url;
             this.isPrimary = isPrimary;
         }
 
         @Override
         public void beforeStatement(String sql, IntFunction<@Nullable Object> parameters) {
-            if (watchesSwitches && SwitchStatements.maySwitch(sql) && !hasSwitched.get()) {
+            boolean maySwitch = SwitchStatements.maySwitch(sql);
+            if (maySwitch) {
+                levels.beforeStatement(
+                        connection,
+                        sql,
+                        context.sessionFactory().getJdbcServices().getDialect());
+            }
+            if (watchesSwitches && maySwitch && !hasSwitched.get()) {
                 SqlSyntax syntax =
                         SqlSyntax.of(context.sessionFactory().getJdbcServices().getDialect());
                 Map<Integer, Optional<Object>> copies =

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 public record DatabaseTraits(
         DatabaseSettings settings,
         Supplier<@Nullable Integer> defaultIsolation,
+        PooledLevels pooledLevels,
         SpringIsolation spring,
         ReplicaDetector replicas,
         BooleanSupplier rollbackMayKeepWrites,

@@ -8,6 +8,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import org.hibernate.dialect.Dialect;
+import org.hibernate.dialect.MySQLDialect;
+import org.hibernate.dialect.OracleDialect;
+import org.hibernate.dialect.PostgreSQLDialect;
 
 /** Finds the isolation level that native SQL sets, in a clause or in a variable such as {@code transaction_isolation}. */
 final class IsolationStatement {
@@ -34,6 +38,19 @@ final class IsolationStatement {
         }
         OptionalInt dirty = OptionalInt.of(Connection.TRANSACTION_READ_UNCOMMITTED);
         return levels.contains(dirty) ? dirty : OptionalInt.of(Connection.TRANSACTION_SERIALIZABLE);
+    }
+
+    /** Returns whether the text may set the level of the connection's later transactions. */
+    static boolean mayOutlastTransaction(SqlText text, Dialect dialect) {
+        List<String> ofOneTransaction = switch (dialect) {
+            case PostgreSQLDialect _ -> List.of("transaction", "local");
+            case MySQLDialect _, OracleDialect _ -> List.of("transaction");
+            default -> List.of();
+        };
+        return text.may(script -> script.statements().stream()
+                .anyMatch(each -> each.is(0, "set")
+                        && !each.isAny(1, ofOneTransaction)
+                        && levelOf(each).isPresent()));
     }
 
     private static OptionalInt levelOf(SqlTokens script) {

@@ -110,8 +110,8 @@ final class SessionIsolation {
 
     /** Costs no round trip on PostgreSQL, which has no such level. */
     boolean readsUncommitted() {
-        return !((mustAsk || ConnectionObserver.isProvided(session)) && dialect() instanceof PostgreSQLDialect)
-                && rule() == IsolationRule.DIRTY_READS;
+        boolean mayAsk = mustAsk || hasPooledLevels() || ConnectionObserver.isProvided(session);
+        return !(mayAsk && dialect() instanceof PostgreSQLDialect) && rule() == IsolationRule.DIRTY_READS;
     }
 
     private boolean isIgnored() {
@@ -139,9 +139,35 @@ final class SessionIsolation {
         // Spring prepares a connection for one of two reasons. Without either, another of its transactions is the
         // current one.
         boolean isHidden = isPreparedBySpring && !database.spring().isReadOnly();
-        return isHidden || mustAsk || ConnectionObserver.isProvided(session)
+        Integer level = isHidden || mustAsk || ConnectionObserver.isProvided(session) || hasOwnPooledLevel()
                 ? ask()
                 : database.defaultIsolation().get();
+        return hasPooledLevels() && !knowsConnection() ? withPooledLevels(level) : level;
+    }
+
+    private boolean hasPooledLevels() {
+        return !database.pooledLevels().isEmpty();
+    }
+
+    private boolean hasOwnPooledLevel() {
+        return hasPooledLevels()
+                && knowsConnection()
+                && database.pooledLevels().covers(ConnectionObserver.connectionOf(session));
+    }
+
+    /** Returns false if the next statement may run on any connection of the pool. */
+    private boolean knowsConnection() {
+        return session.isTransactionInProgress() && ConnectionObserver.isConnected(session);
+    }
+
+    private @Nullable Integer withPooledLevels(@Nullable Integer assumed) {
+        Integer strictest = assumed;
+        for (Integer each : database.pooledLevels().all()) {
+            if (ruleOf(each).isStricterThan(ruleOf(strictest))) {
+                strictest = each;
+            }
+        }
+        return strictest;
     }
 
     private @Nullable Integer ask() {
@@ -171,11 +197,13 @@ final class SessionIsolation {
     /** Tells without a round trip. */
     boolean mayHaveSnapshot() {
         return mustAsk
+                || hasPooledLevels()
                 || withChangedLevels(ruleOf(database.defaultIsolation().get())).hasSnapshot();
     }
 
     static boolean isReadCommittedByDefault(DatabaseTraits database) {
-        return Objects.equals(database.defaultIsolation().get(), Connection.TRANSACTION_READ_COMMITTED);
+        return Objects.equals(database.defaultIsolation().get(), Connection.TRANSACTION_READ_COMMITTED)
+                && database.pooledLevels().isEmpty();
     }
 
     /** Returns false in any doubt, and so needs no round trip. */

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.sql.SqlSyntax;
 import io.concordcache.hibernate.sql.SqlText;
+import org.hibernate.dialect.Dialect;
+import org.hibernate.dialect.PostgreSQLDialect;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -23,5 +25,18 @@ class IsolationStatementTest {
     void theLevelThatSqlSets(String sql, int level) {
         assertThat(IsolationStatement.levelOf(SqlText.of(sql, SqlSyntax.MYSQL)).orElse(-1))
                 .isEqualTo(level);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
+            set transaction isolation level serializable                  | false
+            set names 'utf8'; begin isolation level serializable          | false
+            set local transaction_isolation = 'serializable'              | false
+            select 1; set default_transaction_isolation = 'serializable'  | true
+            """)
+    void whetherALevelStaysOnTheConnection(String sql, boolean stays) {
+        Dialect dialect = new PostgreSQLDialect();
+        assertThat(IsolationStatement.mayOutlastTransaction(SqlText.of(sql, SqlSyntax.of(dialect)), dialect))
+                .isEqualTo(stays);
     }
 }
