@@ -255,7 +255,12 @@ final class SessionFactoryCache implements RegionContext {
                 StaleEntryEvictor::evictCollection);
         PostLoadListenerAdapter.install(sessionFactory(), PlannedFind::deferralOf);
         CacheRestrictions.narrow(sessionFactory());
-        EvictionDecorator.install(sessionFactory(), table -> TimestampsRegionImpl.onEviction(sessionFactory(), table));
+        EvictionDecorator.install(
+                sessionFactory(), table -> TimestampsRegionImpl.onEviction(sessionFactory(), table), tables -> {
+                    if (writeBackCheck != null) {
+                        writeBackCheck.afterEviction(tables);
+                    }
+                });
         MultiLoadDecorator.install(
                 sessionFactory(),
                 (session, entity, ids) -> TransactionSync.of(session).reads().beginMultiLoad(entity, ids));

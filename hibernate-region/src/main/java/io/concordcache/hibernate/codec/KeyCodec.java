@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * because they differ between JVMs and would give equal keys different bytes.
  */
 public final class KeyCodec {
+    /** The key of the notice that concerns all readers of a region. */
+    public static final Bytes ANY_NOTICE = ofNotice("*");
+
     private final Supplier<Marshaller> marshaller;
     private final RoundTripCheck roundTrips;
     private final Map<String, byte[]> roles = new ConcurrentHashMap<>();

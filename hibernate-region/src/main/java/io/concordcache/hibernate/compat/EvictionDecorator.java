@@ -18,10 +18,18 @@ import org.jspecify.annotations.Nullable;
  * factory's {@code Cache}, because no region learns of the eviction of an entity that only query results hold. Thread-safe.
  */
 public final class EvictionDecorator implements Proxies.Advice {
+    /** Receives the application's evictions. */
+    public interface Listener {
+        /** Follows an eviction from the tables with these names in SQL, or from all if that is null. */
+        void afterEviction(@Nullable Set<String> tables);
+    }
+
     private final SessionFactoryImplementor factory;
     private final Consumer<String> outdate;
+    private final Listener listener;
 
-    private EvictionDecorator(SessionFactoryImplementor factory, Consumer<String> outdate) {
+    private EvictionDecorator(SessionFactoryImplementor factory, Consumer<String> outdate, Listener listener) {
+        this.listener = listener;
         this.factory = factory;
         this.outdate = outdate;
     }
@@ -31,9 +39,10 @@ public final class EvictionDecorator implements Proxies.Advice {
      *
      * @param outdate outdates the results that read a table, given by its name in SQL
      */
-    public static void install(SessionFactoryImplementor factory, Consumer<String> outdate) {
+    public static void install(SessionFactoryImplementor factory, Consumer<String> outdate, Listener listener) {
         if (!Proxies.isProxy(factory.getCache())) {
-            Proxies.decorate(Coupling.FACTORY_CACHE.member(), factory, new EvictionDecorator(factory, outdate));
+            Proxies.decorate(
+                    Coupling.FACTORY_CACHE.member(), factory, new EvictionDecorator(factory, outdate, listener));
         }
     }
 
@@ -41,8 +50,9 @@ public final class EvictionDecorator implements Proxies.Advice {
     @SuppressWarnings("ReferenceEquality") // identity is meant
     public @Nullable Object around(String method, Object[] arguments, Proxies.Invocation invocation) throws Throwable {
         CacheImplementor cache = (CacheImplementor) invocation.target();
-        if (method.equals("evictAll")) {
+        if (method.equals("evictAll") || method.equals("evictAllRegions")) {
             cache.evictAllRegions();
+            listener.afterEviction(null);
             return null;
         }
         Object result = invocation.proceed();
@@ -50,8 +60,11 @@ public final class EvictionDecorator implements Proxies.Advice {
             case "evict", "evictEntityData", "evictCollectionData", "evictRegion" -> {
                 if (invocation.arguments() == null) {
                     cache.evictQueryRegions();
+                    listener.afterEviction(null);
                 } else {
-                    tablesOf(method, arguments[0]).forEach(outdate);
+                    Set<String> tables = tablesOf(method, arguments[0]);
+                    tables.forEach(outdate);
+                    listener.afterEviction(tables);
                 }
             }
             case "unwrap" -> {

@@ -25,6 +25,7 @@ import io.concordcache.raft.core.value.ExpiryRule;
 import io.concordcache.raft.core.value.Slot;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.EntryReader;
+import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RoleUse;
 import io.concordcache.raft.store.StoreException;
@@ -475,9 +476,15 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
         Long count = store().read(this, () -> {
             UnlockIndex.awaitFills(cacheId());
             writer().awaitAllPending();
-            return store().store().size(cacheId());
+            return store().store().size(cacheId()) - (hasNoticeOfEviction() ? 1 : 0);
         });
         return count == null ? CacheRegionStatistics.NO_EXTENDED_STAT_SUPPORT_RETURN : count;
+    }
+
+    /** Only without a query cache does an eviction leave its notice in the evicted region. */
+    private boolean hasNoticeOfEviction() {
+        return !context.sessionFactory().getSessionFactoryOptions().isQueryCacheEnabled()
+                && store().store().get(cacheId(), KeyCodec.ANY_NOTICE, ReadLevel.LINEARIZABLE) != null;
     }
 
     @Override

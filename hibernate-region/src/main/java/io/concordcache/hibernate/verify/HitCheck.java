@@ -148,6 +148,7 @@ final class HitCheck {
                 : null;
         return (current != null && differs.test(current))
                 || quarantine.hasEvidenceSince(hit.role(), hit.time)
+                || quarantine.hasEvictionSince(spacesOf(hit), hit.time)
                 || ((entry == null || entry.version() >= source.timestamp()) && isUnwritten(hit, source));
     }
 
@@ -173,7 +174,8 @@ final class HitCheck {
                                         && change.version() < result.timestamp()
                                         && isShown(change))
                         && spaces.stream().allMatch(space -> isRowUnwritten(region.guards(), space, result)))
-                || spaces.stream().anyMatch(space -> quarantine.hasEvidenceSince(space, hit.time));
+                || spaces.stream().anyMatch(space -> quarantine.hasEvidenceSince(space, hit.time))
+                || quarantine.hasEvictionSince(spaces, hit.time);
     }
 
     /** Returns whether no writer has locked the row's guards in place of the space, as far as the select can show that. */

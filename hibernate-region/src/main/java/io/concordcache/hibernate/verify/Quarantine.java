@@ -19,7 +19,9 @@ import io.concordcache.raft.store.StoreException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.hibernate.cache.CacheException;
+import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,10 +33,8 @@ import org.slf4j.LoggerFactory;
  * outside the reader's keys, whose version is the time of the evidence. Thread-safe.
  */
 final class Quarantine {
-    /** The key of the notice that follows the clear of a whole region. */
-    static final Bytes ANY_READER = KeyCodec.ofNotice("*");
-
     private static final Logger LOG = LoggerFactory.getLogger(Quarantine.class);
+    private static final Bytes ANY_EVICTION = keyOfEviction("*");
     private static final Expiry NOTICE_EXPIRY = Expiry.after(Duration.ofDays(1).toMillis());
 
     /** A notice also covers the hits until its clear. */
@@ -108,7 +108,53 @@ final class Quarantine {
                 || (regionOf(reader) instanceof BaseRegion region
                         && ((region.entry(keyOf(reader)) instanceof Entry notice
                                         && Stamp.millis(notice.version()) + CLEAR_MILLIS >= Stamp.millis(since))
-                                || (region.entry(ANY_READER) instanceof Entry change && change.version() >= since)));
+                                || hasNoticeSince(region, KeyCodec.ANY_NOTICE, since)));
+    }
+
+    /**
+     * Takes the application's eviction as evidence, because it would otherwise pass for its own write. The notices follow it, and so spare later hits.
+     * With a query cache they are beside the timestamps, because results also hold entities that have no region.
+     *
+     * @param tables null for all
+     */
+    void postEviction(@Nullable Set<String> tables) {
+        if (timestamps() instanceof TimestampsRegionImpl region) {
+            if (tables == null) {
+                post(region, ANY_EVICTION);
+            } else {
+                tables.forEach(table -> post(region, keyOfEviction(table)));
+            }
+        } else {
+            context.mapping().cachedRoles().stream()
+                    .filter(role -> role.kind() != Role.Kind.NATURAL_ID)
+                    .filter(role -> tables == null || spacesOf(role).anyMatch(tables::contains))
+                    .map(role -> context.handleOf(role).region())
+                    .distinct()
+                    .forEach(region -> post(region, KeyCodec.ANY_NOTICE));
+        }
+    }
+
+    private Stream<String> spacesOf(Role role) {
+        MappingMetamodelImplementor model = context.sessionFactory().getMappingMetamodel();
+        Object[] spaces = role.kind() == Role.Kind.COLLECTION
+                ? model.getCollectionDescriptor(role.name()).getCollectionSpaces()
+                : model.getEntityDescriptor(role.name()).getQuerySpaces();
+        return Stream.of(spaces).map(String::valueOf);
+    }
+
+    /** Returns whether a table has been evicted since a timestamp. Without a query cache, {@link #hasEvidenceSince} tells that. */
+    boolean hasEvictionSince(Collection<String> tables, long since) {
+        return timestamps() instanceof TimestampsRegionImpl region
+                && (hasNoticeSince(region, ANY_EVICTION, since)
+                        || tables.stream().anyMatch(table -> hasNoticeSince(region, keyOfEviction(table), since)));
+    }
+
+    private static boolean hasNoticeSince(BaseRegion region, Bytes key, long since) {
+        return region.entry(key) instanceof Entry notice && notice.version() >= since;
+    }
+
+    private static Bytes keyOfEviction(String table) {
+        return KeyCodec.ofNotice("evicted " + table);
     }
 
     /** Returns null without a query cache. */

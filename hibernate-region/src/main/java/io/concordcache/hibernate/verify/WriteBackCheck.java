@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.verify;
 
+import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.codec.ValueCopier;
 import io.concordcache.hibernate.compat.connection.Callers;
@@ -22,6 +23,7 @@ import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.Marshaller;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
 import org.hibernate.cache.spi.entry.CacheEntry;
 import org.hibernate.engine.spi.CollectionKey;
@@ -250,7 +252,16 @@ public final class WriteBackCheck implements WriteBackGuard, PreLoadEventListene
 
     @Override
     public void distrustEarlierHitsOfOthers(List<? extends RegionHandle> regions) {
-        regions.forEach(region -> quarantine.post(region, Quarantine.ANY_READER));
+        regions.forEach(region -> quarantine.post(region, KeyCodec.ANY_NOTICE));
+    }
+
+    /**
+     * Makes the earlier hits of evicted tables stale on all nodes if they differ from their rows. Waits for the store.
+     *
+     * @param tables their names in SQL; null for all
+     */
+    public void afterEviction(@Nullable Set<String> tables) {
+        quarantine.postEviction(tables);
     }
 
     private void check(SharedSessionContractImplementor session, Hit hit) {

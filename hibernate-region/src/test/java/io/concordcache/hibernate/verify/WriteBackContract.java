@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A hit that another program has outdated is not written back, and the check costs no more statements than the hits have saved. */
 abstract class WriteBackContract extends WriteBackFixture {
@@ -281,6 +282,64 @@ abstract class WriteBackContract extends WriteBackFixture {
                     foreign(RAISE);
                     eventually().until(() -> !first.getCache().containsEntity(Product.class, 3L));
                     stale.name = "sugar";
+                },
+                "price");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anEvictionDoesNotHideAStaleHit(boolean hasQueryCache) throws Exception {
+        openShop(Map.of("hibernate.cache.use_query_cache", hasQueryCache));
+        org.hibernate.Cache cache = second.getCache();
+        Consumer<Session> read = session -> {
+            product(session, 1);
+            session.find(Maker.class, 1L);
+        };
+        first.inTransaction(session -> {
+            read.accept(session);
+            cache.evict(Maker.class, 1L);
+            second.inTransaction(other -> product(other, 1).price++);
+            product(session, 1).name = "chai";
+            session.find(Maker.class, 1L).rating++;
+        });
+
+        cache(read);
+        assertRefused(
+                first,
+                session -> {
+                    read.accept(session);
+                    foreign(RAISE);
+                    cache.evict(Product.class, 1L);
+                    product(session, 1).name = "mate";
+                },
+                "price");
+        cache(session -> session.find(Maker.class, 1L));
+        assertRefused(
+                first,
+                session -> {
+                    Maker stale = session.find(Maker.class, 1L);
+                    foreign("update Maker set rating = 7");
+                    cache.evictAll();
+                    assertThat(second.getStatistics()
+                                    .getDomainDataRegionStatistics(Maker.class.getName())
+                                    .getElementCountInMemory())
+                            .isZero();
+                    stale.name = "apex";
+                },
+                "rating");
+    }
+
+    @Test
+    void anEvictionDoesNotHideAStaleResult() throws Exception {
+        openShop(Map.of());
+        cache(session -> all(session, Ticket.class));
+        assertRefused(
+                first,
+                session -> {
+                    Ticket stale = all(session, Ticket.class).getFirst();
+                    foreign("update Ticket set price = 12");
+                    second.getCache().evict(Ticket.class);
+                    stale.name = "month";
                 },
                 "price");
     }
