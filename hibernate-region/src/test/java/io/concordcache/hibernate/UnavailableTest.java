@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
+import org.hibernate.CacheMode;
 import org.hibernate.SessionFactory;
 import org.hibernate.cache.CacheException;
 import org.junit.jupiter.api.AfterEach;
@@ -82,6 +83,25 @@ class UnavailableTest {
         cut.endOutage();
         await().atMost(20, TimeUnit.SECONDS).until(() -> isHit(behind));
         assertThat(name(behind)).isEqualTo("new");
+    }
+
+    @Test
+    void aRefreshDuringAnOutageTakesEffectWhenTheStoreIsBack() {
+        open(Map.of());
+        assertThat(name(other)).isEqualTo("old");
+        assertThat(count(other, "new")).isZero();
+        DatabaseServer.execute(database.url(), "update Item set name = 'new'");
+        cut.startOutage();
+        behind.inSession(session -> session.createSelectionQuery("from Item where name = :name", Item.class)
+                .setParameter("name", "new")
+                .setCacheable(true)
+                .setCacheMode(CacheMode.REFRESH)
+                .list());
+
+        cut.endOutage();
+
+        await().atMost(20, TimeUnit.SECONDS).until(() -> isHit(behind));
+        assertThat(List.of(name(other), count(other, "new"))).isEqualTo(List.of("new", 1));
     }
 
     @Test

@@ -409,8 +409,14 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
                 && LoadWriter.isUnchanged(session, handle(), bytes(key))
                 && !context().uncommitted().mayShowIn(session, handle(), bytes(key))
                 && invalidator().isReachable((RegionKey) key);
+        // Hibernate 6.6 has no CacheMode.isRefreshEnabled.
+        boolean isRefresh = session.getCacheMode().getJpaStoreMode() == CacheStoreMode.REFRESH;
+        boolean isUsable = region.isUsable();
+        if (isRefresh && !isUsable && isCacheable(key)) {
+            region.evictUnrefreshed(handle(), bytes(key));
+        }
         if (!storesValues()
-                || !region.isUsable()
+                || !isUsable
                 || !context().writers().allows(handle())
                 || isBypassedBy(session, ((RegionKey) key).entity())) {
             return false;
@@ -434,8 +440,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
                 || session.getFactory().getSessionFactoryOptions().isMinimalPutsEnabled();
         LoadWriter load = new LoadWriter(region, role, tag.get(), session, bytes(key), isMinimal);
         Object trusted = mayCache ? toStored(session, (RegionKey) key, value) : null;
-        // Hibernate 6.6 has no CacheMode.isRefreshEnabled.
-        if (session.getCacheMode().getJpaStoreMode() == CacheStoreMode.REFRESH) {
+        if (isRefresh) {
             return load.replace(trusted, RowVersions.NONE);
         }
         return verify(session, (RegionKey) key, trusted)

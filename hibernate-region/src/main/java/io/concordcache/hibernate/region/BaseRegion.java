@@ -7,6 +7,7 @@ import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.store.BestEffort;
 import io.concordcache.hibernate.store.ClearCause;
 import io.concordcache.hibernate.store.RegionHandle;
+import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.hibernate.store.StoreFailures;
 import io.concordcache.hibernate.store.TracedWrite;
@@ -36,6 +37,7 @@ import io.concordcache.raft.store.metrics.MissReason;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -459,7 +461,20 @@ public class BaseRegion implements Region, RegionHandle, SampledRegion, Extended
         }
     }
 
-    /** The same without waiting. The region must be open. */
+    /**
+     * Removes an entry that a refresh cannot replace, because the region is not usable. In an outage, that clears its role later. Afterwards it must
+     * not, because each such request prolongs the recovery. Does not wait.
+     */
+    public final void evictUnrefreshed(RoleHandle role, Bytes key) {
+        Runnable clearLater = () -> store().clearLater(Set.of(role));
+        if (isOpen() && store().store().outage() == null) {
+            writer().evictOrElse(key, clearLater);
+        } else {
+            clearLater.run();
+        }
+    }
+
+    /** Evicts an entry that may be stale, without waiting. The region must be open. */
     public void offerEviction(Bytes key) {
         writer().discard(key);
     }

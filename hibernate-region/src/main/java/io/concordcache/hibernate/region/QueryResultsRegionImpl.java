@@ -13,6 +13,7 @@ import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.store.MissLog;
 import io.concordcache.hibernate.store.OfferBatch;
+import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.transaction.ReadView;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
@@ -23,6 +24,7 @@ import io.concordcache.raft.core.value.Expiry;
 import io.concordcache.raft.core.value.Mutation;
 import io.concordcache.raft.core.value.Stamp;
 import io.concordcache.raft.store.metrics.MissReason;
+import jakarta.persistence.CacheStoreMode;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -249,6 +251,13 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             query.snapshots().restore(rows);
         }
         if (sampler != null && !sampler.onResultLoad(session, value)) {
+            return;
+        }
+        if (query != null
+                && session.getCacheMode().getJpaStoreMode() == CacheStoreMode.REFRESH
+                && !isUsable()
+                && query.key() instanceof Bytes refreshed) {
+            evictUnrefreshed(RoleHandle.ofRegion(this), refreshed);
             return;
         }
         boolean hasChanges = TransactionSync.of(session).pending().exist();

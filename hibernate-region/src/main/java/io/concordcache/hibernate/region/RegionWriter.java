@@ -250,6 +250,17 @@ public final class RegionWriter {
         }
     }
 
+    /** Evicts an entry without waiting, also during a recovery. The fallback runs if the store is unavailable, and must not block. */
+    void evictOrElse(Bytes key, Runnable fallback) {
+        forgetSent(key);
+        CompletableFuture<List<Outcome>> eviction = evict(key).whenComplete((_, failure) -> {
+            if (failure != null && !(Causes.of(failure) instanceof RequestRejectedException)) {
+                fallback.run();
+            }
+        });
+        var _ = track(key, eviction, () -> DONE);
+    }
+
     /** Evicts many distinct keys in batches. Does not wait; local reads of the keys do. */
     void discardAll(List<Bytes> keys) {
         store.loads().flush();
