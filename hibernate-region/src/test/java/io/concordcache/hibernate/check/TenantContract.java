@@ -19,6 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
+import org.apache.tomcat.fixture.PoolWithHooks;
 import org.hibernate.SessionFactory;
 import org.hibernate.fixture.ListedProvider;
 import org.junit.jupiter.api.Test;
@@ -86,6 +87,19 @@ abstract class TenantContract extends RestartContract {
         });
         pool.setJdbcUrl(url);
         assertTenantsAreSeparate(start(Map.of(DATA_SOURCE, pool)), "PUBLIC", "OTHER");
+    }
+
+    @Test
+    void aHookOfAPoolChoosesTheSchema() {
+        createSchemaOfTenant();
+        tenant = "PUBLIC";
+        LogLines log = closeLater(new LogLines("io.concordcache"));
+        PoolWithHooks pool = new PoolWithHooks(url, "ConnectionState;com.acme.Tenants(a=b.c)", () -> tenant);
+        assertTenantsAreSeparate(start(Map.of(DATA_SOURCE, pool)), "PUBLIC", "OTHER");
+        assertThat(log.all().toString()).contains("com.acme.Tenants may choose");
+
+        String builtIn = "StatementCache(a=b.c); org.apache.tomcat.jdbc.pool.interceptor.ConnectionState";
+        awaitHits(start(Map.of(DATA_SOURCE, new PoolWithHooks(url, builtIn, () -> "PUBLIC"))), 100);
     }
 
     @Test

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import javax.sql.CommonDataSource;
 import javax.sql.DataSource;
 import org.hibernate.boot.registry.classloading.spi.ClassLoaderService;
+import org.hibernate.dialect.PostgreSQLDialect;
 import org.hibernate.engine.jdbc.connections.spi.ConnectionProvider;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.service.ServiceRegistry;
@@ -94,6 +95,9 @@ public record ConnectionSources(
             "net.sf.log4jdbc.",
             "net.bull.javamelody.");
 
+    /** The packages of the pools' own hooks, apart from those above. */
+    private static final List<String> HOOKS = List.of("com.alibaba.druid.", "io.quarkus.");
+
     private static final List<String> PROVIDERS = List.of("org.hibernate.", "io.quarkus.");
 
     /** The advice of Spring's proxies that leaves the choice to their target. */
@@ -120,6 +124,15 @@ public record ConnectionSources(
             return new ConnectionSources(unlisted, false, true, false);
         }
         ConnectionSources ofSource = of(source);
+        // On PostgreSQL, a connection cannot leave its database, and the catalog shows the tables of other schemas.
+        if (unlisted == null && !(factory.getJdbcServices().getDialect() instanceof PostgreSQLDialect)) {
+            unlisted = poolsOf(source).stream()
+                    .flatMap(PoolHooks::classesOf)
+                    .filter(hook ->
+                            Stream.of(POOLS_AND_DRIVERS, WRAPPERS, HOOKS).noneMatch(list -> isListed(hook, list)))
+                    .findFirst()
+                    .orElse(null);
+        }
         return new ConnectionSources(
                 unlisted == null ? ofSource.unlisted : unlisted,
                 isRouter(source, services),
@@ -129,9 +142,7 @@ public record ConnectionSources(
 
     /** Follows the wrappers of a data source. Does not recognize a router as such. */
     public static ConnectionSources of(DataSource source) {
-        Set<Object> pools = Collections.newSetFromMap(new IdentityHashMap<>());
-        follow(source, 0, pools);
-        List<Class<?>> ends = pools.stream()
+        List<Class<?>> ends = poolsOf(source).stream()
                 .<Class<?>>map(Object::getClass)
                 .sorted(Comparator.comparing(Class::getName))
                 .toList();
@@ -166,6 +177,12 @@ public record ConnectionSources(
         } catch (SQLException | RuntimeException _) {
             return false; // a data source that wraps nothing
         }
+    }
+
+    private static Set<Object> poolsOf(DataSource source) {
+        Set<Object> pools = Collections.newSetFromMap(new IdentityHashMap<>());
+        follow(source, 0, pools);
+        return pools;
     }
 
     /** Adds the objects at which the known wrappers end. */
