@@ -9,6 +9,7 @@ import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Dependency;
 import io.concordcache.hibernate.mapping.DependencyGraph;
 import io.concordcache.hibernate.mapping.Role;
+import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.read.CachedRole;
 import io.concordcache.hibernate.read.DomainReader;
 import io.concordcache.hibernate.read.ReferenceLayout;
@@ -312,11 +313,21 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
             if (guard != null) {
                 guard.onHit(session, (RegionKey) key, stored);
             }
-            if (!TransactionSync.of(session).view().hasReadPlainly() && replacesSelect(session, (RegionKey) key)) {
+            if (!TransactionSync.of(session).view().hasReadPlainly()
+                    && replacesSelect(session, (RegionKey) key)
+                    && readsInSnapshot()) {
                 TransactionSync.of(session).view().onPlainRead();
             }
         }
         return value;
+    }
+
+    /** Returns false if the role has a table without transactions, whose select would have fixed no snapshot. */
+    private boolean readsInSnapshot() {
+        Set<String> others = context().database().withoutSnapshot();
+        return others.isEmpty()
+                || Arrays.stream(querySpaces(context().sessionFactory().getMappingMetamodel(), role.name()))
+                        .noneMatch(table -> others.contains(SqlNames.normalize(table.toString())));
     }
 
     /** Hibernate also looks into the cache where it would run no SQL: for a reference, to check an id, and while it reads a query's rows. */

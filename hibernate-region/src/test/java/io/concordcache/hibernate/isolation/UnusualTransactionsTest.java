@@ -94,6 +94,23 @@ class UnusualTransactionsTest extends BankFixture {
     }
 
     @Test
+    void aHitOfATableWithoutTransactionsAllowsNoSelectOfKeys() {
+        String database = createDatabase();
+        DatabaseServer.execute(database, "create table Currency (id bigint primary key) engine = MyISAM");
+        open(database, Map.of("hibernate.hbm2ddl.auto", "update"));
+        warm(node);
+        assertThat(selects(session -> session.find(Currency.class, 1L))).isZero();
+
+        node.inTransaction(session -> {
+            session.find(Currency.class, 1L);
+            session.remove(session.getReference(Account.class, 2L));
+            session.flush();
+            sql("update Address set city = 'Rome'");
+            assertThat(session.find(Address.class, 1L).city).isEqualTo("Rome");
+        });
+    }
+
+    @Test
     void withoutAnyTransactionalTableNoSnapshotIsAwaited() {
         Map<String, String> settings = Map.of(
                 "hibernate.hbm2ddl.auto", "update", "hibernate.hbm2ddl.default_constraint_mode", "NO_CONSTRAINT");
