@@ -118,9 +118,25 @@ class EncodingsTest {
     }
 
     @Test
+    void aCacheableNativeQueryMayHaveUnusedColumns() {
+        for (int round = 0; round < 2; round++) {
+            Object[] row = factory.fromSession(
+                    session -> session.createNativeQuery("select 1 a, 2 b, 3 c from Meeting", Object[].class)
+                            .addScalar("a", Integer.class)
+                            .addScalar("c", Integer.class)
+                            .setCacheable(true)
+                            .getSingleResult());
+            assertThat(row).containsExactly(1, 3);
+        }
+        assertCached(session -> List.of(session.createNativeQuery("select 1 a, 2 b from Meeting", Object[].class)
+                .setCacheable(true)
+                .getSingleResult()));
+    }
+
+    @Test
     void nativeQueriesOfDateColumnsAreCached() {
         assumeFalse(Version.getVersionString().startsWith("7.3."), "its date types cannot be looked up");
-        // With unused columns, Hibernate 7.0 and 7.1 fail before they call the cache.
+        // Hibernate 7.0 and 7.1 cannot cache a result with unused columns.
         String columns = Version.getVersionString().matches("7\\.[01]\\..*")
                 ? "created, onDay, atTime, changed, reminder, deadline"
                 : "*";

@@ -4,6 +4,8 @@ import io.concordcache.hibernate.compat.query.CacheableExecution;
 import io.concordcache.hibernate.compat.query.GeneratedSelect;
 import io.concordcache.hibernate.compat.query.QueryInput;
 import io.concordcache.hibernate.compat.reflect.Coupling;
+import io.concordcache.hibernate.compat.reflect.HibernateVersion;
+import io.concordcache.hibernate.compat.reflect.Members;
 import io.concordcache.hibernate.compat.reflect.Proxies;
 import io.concordcache.hibernate.compat.statement.StatementListener;
 import io.concordcache.raft.marshal.ImmutableTypes;
@@ -12,6 +14,7 @@ import java.lang.reflect.Proxy;
 import java.sql.CallableStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
@@ -30,6 +33,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Reports what a cacheable query sends to the database, and the mutable values that it reads, before the application gets them. */
 final class ColumnObserver {
+    /** These versions size their map of the cached columns by the used ones, so such a native query must not be put. */
+    private static final boolean FAILS_ON_UNUSED_COLUMNS =
+            HibernateVersion.isAtLeast(7, 0) && !HibernateVersion.isAtLeast(7, 2);
+
     private ColumnObserver() {}
 
     /** @param listeners returns null for a session factory with another cache */
@@ -85,6 +92,9 @@ final class ColumnObserver {
                 return invocation.proceed();
             }
             boolean isHit = !Coupling.RESULT_PUTS.isMemberOf(arguments[0]);
+            if (!isHit && FAILS_ON_UNUSED_COLUMNS && hasUnusedColumns(arguments[0])) {
+                Members.set(Coupling.RESULT_PUTS.member(), arguments[0], null);
+            }
             boolean isPut = !isHit && Coupling.RESULT_PUTS.getOrNull(arguments[0]) != null;
             if (execution instanceof CacheableExecution implied && (isHit || isPut)) {
                 implied.setOutcome(isHit ? CacheableExecution.Outcome.HIT : CacheableExecution.Outcome.MISS);
@@ -104,6 +114,10 @@ final class ColumnObserver {
             }
             return invocation.proceed();
         });
+    }
+
+    private static boolean hasUnusedColumns(Object values) {
+        return Arrays.asList((Object[]) Coupling.RESULT_SELECTIONS.get(values)).contains(null);
     }
 
     private static boolean isImmutable(Object column) {
