@@ -71,6 +71,23 @@ public final class AnnotationSupport {
         poller.raiseFloors();
     }
 
+    /**
+     * Calls {@link #discardResults} unless the store shows that an instance of the application has done that for the present state of these tables.
+     * Returns whether it has called it, which it does not if the application may not read the store's records.
+     *
+     * @param histories the state of each table in which a migration tool keeps its history; null if that is unknown
+     */
+    public static boolean discardResultsIfMigrated(
+            ConcordCacheManager manager, @Nullable Map<String, String> histories) {
+        BooleanSupplier discard = () -> {
+            discardResults(manager);
+            return DefinitionPoller.of(manager.node()).resultFloors().areRecorded();
+        };
+        return (histories == null || !histories.isEmpty())
+                && new MigrationRecords(manager.store(), manager.settings().application(), discard)
+                        .discardIfMigrated(histories);
+    }
+
     private ConcordCacheManager manager() {
         return cache.getCacheManager().unwrap(ConcordCacheManager.class);
     }

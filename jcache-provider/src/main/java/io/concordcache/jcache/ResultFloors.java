@@ -27,7 +27,7 @@ final class ResultFloors {
     private static final Logger LOG = LoggerFactory.getLogger(ResultFloors.class);
 
     /** The floor that this node has set for a cache, also if the store has refused it, and the {@link #losses} that it covers. */
-    private record Raised(long cacheId, long losses, ResultFloor floor) {}
+    private record Raised(long cacheId, long losses, ResultFloor floor, boolean isRecorded) {}
 
     private final CacheStore store;
     private final DatabaseChanges databaseChanges;
@@ -47,6 +47,11 @@ final class ResultFloors {
     /** Returns a number that changes whenever this node detects that evictions are missing. Does not block. */
     long losses() {
         return rollbacks() + databaseChanges.count();
+    }
+
+    /** Returns whether the store has the floors for all losses so far, so that they also reach later instances. Does not block. */
+    boolean areRecorded() {
+        return covered == losses() && raised.values().stream().allMatch(Raised::isRecorded);
     }
 
     /** Counts those of all shards. */
@@ -108,7 +113,7 @@ final class ResultFloors {
                             + " If annotated methods use the cache, clear it before other instances start",
                     name);
         }
-        Raised now = new Raised(cache.id(), losses, floor);
+        Raised now = new Raised(cache.id(), losses, floor, isRecorded);
         raised.put(name, now);
         return now;
     }
@@ -156,6 +161,7 @@ final class ResultFloors {
             for (CacheInfo cache : store.caches().stream()
                     .filter(each ->
                             CacheDefinition.mayHoldResults(each.definition().name()))
+                    .filter(each -> !each.definition().name().equals(MigrationRecords.CACHE))
                     .filter(each -> rollbacks != coveredRollbacks || isOwn.test(each.definition()))
                     .sorted(Comparator.comparing(each -> each.definition().isPartitioned()))
                     .toList()) {

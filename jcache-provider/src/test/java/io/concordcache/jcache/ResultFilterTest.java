@@ -14,6 +14,7 @@ import io.concordcache.raft.store.definition.ResultFloorChange;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,6 +83,27 @@ class ResultFilterTest {
         assertHitsAgain();
         assertThat(Amendment.resultFloor(store.cache("of-").definition())).isNotEqualTo(ResultFloor.NONE);
         assertThat(Amendment.resultFloor(store.cache("of-other").definition())).isEqualTo(ResultFloor.NONE);
+    }
+
+    @Test
+    void resultsAreDiscardedOnceForEachStateOfAMigrationHistory() {
+        assertThat(AnnotationSupport.discardResultsIfMigrated(manager, Map.of()))
+                .isFalse();
+        assertThat(AnnotationSupport.discardResultsIfMigrated(manager, null)).isFalse();
+        assertThat(store.cache(MigrationRecords.CACHE)).isNull();
+
+        for (String state : List.of("first", "second", "first")) {
+            cache.put("k", "old");
+            AnnotationSupport.discardResultsIfMigrated(manager, Map.of("history", state));
+            assertThat(lookUp()).isNull();
+            assertHitsAgain();
+            AnnotationSupport.discardResultsIfMigrated(manager, Map.of("history", state));
+            assertThat(lookUp()).isEqualTo("new");
+        }
+
+        AnnotationSupport.discardResultsIfMigrated(manager, null);
+        assertThat(lookUp()).as("if a known history cannot be read").isNull();
+        assertThat(manager.getCacheNames()).containsExactly("c");
     }
 
     /** An instance that starts after a rollback may read an entry before those that have detected it raise the floor. */

@@ -2,21 +2,32 @@ package io.concordcache.spring.cache;
 
 import io.concordcache.jcache.AnnotationSupport;
 import io.concordcache.jcache.ConcordCacheManager;
+import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.spring.compat.MigrationHistory;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import javax.sql.DataSource;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.jcache.JCacheCacheManager;
+import org.springframework.context.ApplicationListener;
 import org.springframework.core.PriorityOrdered;
 
-/** Discards the results of annotated methods if Flyway or Liquibase has migrated the database while its beans were created. Needs JDBC. Thread-safe. */
-public final class MigrationPostProcessor implements BeanPostProcessor, PriorityOrdered, SmartInitializingSingleton {
+/**
+ * Discards the results of annotated methods if Flyway or Liquibase has migrated the database. It checks that after the beans were created, and
+ * again after the application's runners. Needs JDBC. Thread-safe.
+ */
+public final class MigrationPostProcessor
+        implements BeanPostProcessor,
+                PriorityOrdered,
+                SmartInitializingSingleton,
+                ApplicationListener<ApplicationReadyEvent> {
     private final ListableBeanFactory beans;
     private final Queue<MigrationHistory> histories = new ConcurrentLinkedQueue<>();
     private final Set<ConcordCacheManager> managers = ConcurrentHashMap.newKeySet();
@@ -39,10 +50,14 @@ public final class MigrationPostProcessor implements BeanPostProcessor, Priority
             managers.add(own);
         } else if (MigrationHistory.isTool(bean)
                 && (!isStarted || (beans.containsBeanDefinition(name) && beans.isSingleton(name)))
-                && beans.getBeanNamesForType(CacheManager.class, true, false).length > 0) {
-            histories.add(new MigrationHistory(bean));
+                && hasSpringCaches()) {
+            histories.add(MigrationHistory.ofTool(bean));
         }
         return bean;
+    }
+
+    private boolean hasSpringCaches() {
+        return beans.getBeanNamesForType(CacheManager.class, true, false).length > 0;
     }
 
     /** With lazy initialization, the migrations run when the first bean needs the database. */
@@ -60,12 +75,41 @@ public final class MigrationPostProcessor implements BeanPostProcessor, Priority
         discardIfMigrated();
     }
 
+    @Override
+    public void onApplicationEvent(ApplicationReadyEvent event) {
+        discardIfMigrated();
+    }
+
     private void discardIfMigrated() {
         managers.removeIf(ConcordCacheManager::isClosed);
-        if (!managers.isEmpty() && histories.removeIf(MigrationHistory::hasChanged)) {
-            LoggerFactory.getLogger(MigrationPostProcessor.class)
-                    .info("The database has been migrated, so cached methods ignore their earlier results");
-            managers.forEach(AnnotationSupport::discardResults);
+        if (histories.isEmpty()
+                && managers.stream().anyMatch(MigrationPostProcessor::outlivesInstance)
+                && hasSpringCaches()) { // a separate job may run the tool
+            beans.getBeanProvider(DataSource.class).ifUnique(source -> histories.add(MigrationHistory.in(source)));
         }
+        if (!managers.isEmpty()) {
+            histories.forEach(this::discardIfMigrated);
+        }
+    }
+
+    private void discardIfMigrated(MigrationHistory history) {
+        MigrationHistory.Reading now = history.read();
+        for (ConcordCacheManager manager : managers) {
+            boolean isDiscarded =
+                    outlivesInstance(manager) && AnnotationSupport.discardResultsIfMigrated(manager, now.tables());
+            if (!isDiscarded && now.hasChanged()) {
+                AnnotationSupport.discardResults(manager);
+            }
+            if (isDiscarded || now.hasChanged()) {
+                LoggerFactory.getLogger(MigrationPostProcessor.class)
+                        .info("The database may have been migrated, so cached methods ignore their earlier results");
+            }
+        }
+    }
+
+    private static boolean outlivesInstance(ConcordCacheManager manager) {
+        return !(manager.settings().node() instanceof MemberSettings member)
+                || member.cluster() != null
+                || member.directory() != null;
     }
 }

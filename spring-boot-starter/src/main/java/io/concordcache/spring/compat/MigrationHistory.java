@@ -5,12 +5,14 @@ import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -20,32 +22,66 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.PropertyAccessorFactory;
 
-/** The history tables of a bean of Flyway or Liquibase, and what they held before it ran. Needs neither tool on the class path. */
+/** The history tables of Flyway or Liquibase in one database. Needs neither tool on the class path. Thread-safe. */
 public final class MigrationHistory {
     private static final Logger LOG = LoggerFactory.getLogger(MigrationHistory.class);
 
-    /** The class of a tool's bean, the paths of two of its properties, and the column that tells when a migration ran. */
-    private record Tool(String className, String dataSource, String table, String column) {}
+    /**
+     * The history at one time.
+     *
+     * @param tables the state of each table, by a name that includes the database's URL; null if they cannot be read
+     * @param hasChanged whether they differ from the previous reading, or a tool's bean may have changed them unseen
+     */
+    public record Reading(@Nullable Map<String, String> tables, boolean hasChanged) {}
+
+    /** The default name of a tool's table, and the column that tells when a migration ran. */
+    private record Table(String name, String column) {}
+
+    /** The class of a tool's bean, and the paths of two of its properties. */
+    private record Tool(String className, String dataSource, String tableName, Table table) {}
+
+    private static final Table FLYWAY = new Table("flyway_schema_history", "installed_on");
+    private static final Table LIQUIBASE = new Table("databasechangelog", "dateexecuted");
 
     private static final List<Tool> TOOLS = List.of(
-            new Tool("org.flywaydb.core.Flyway", "configuration.dataSource", "configuration.table", "installed_on"),
+            new Tool("org.flywaydb.core.Flyway", "configuration.dataSource", "configuration.table", FLYWAY),
+            new Tool("liquibase.integration.spring.SpringLiquibase", "dataSource", "databaseChangeLogTable", LIQUIBASE),
             new Tool(
-                    "liquibase.integration.spring.SpringLiquibase",
+                    "liquibase.integration.spring.MultiTenantSpringLiquibase",
                     "dataSource",
                     "databaseChangeLogTable",
-                    "dateexecuted"));
+                    LIQUIBASE));
 
-    private static final String LIQUIBASE_TABLE = "databasechangelog";
+    private final Supplier<@Nullable Object> dataSource;
+    private final Supplier<List<Table>> tables;
+    private final boolean hasTool;
+    private volatile @Nullable Map<String, String> last;
 
-    private final Tool tool;
-    private final BeanWrapper bean;
-    private final @Nullable List<String> before;
+    private MigrationHistory(Supplier<@Nullable Object> dataSource, Supplier<List<Table>> tables, boolean hasTool) {
+        this.dataSource = dataSource;
+        this.tables = tables;
+        this.hasTool = hasTool;
+    }
 
-    /** Queries the database of a bean that {@linkplain #isTool is a tool's}, and never fails. */
-    public MigrationHistory(Object bean) {
-        tool = Objects.requireNonNull(toolOf(bean));
-        this.bean = PropertyAccessorFactory.forBeanPropertyAccess(bean);
-        before = read();
+    /** Queries the database of a bean that {@linkplain #isTool is a tool's} and has not run yet. Never fails. */
+    public static MigrationHistory ofTool(Object bean) {
+        Tool tool = Objects.requireNonNull(toolOf(bean));
+        BeanWrapper properties = PropertyAccessorFactory.forBeanPropertyAccess(bean);
+        MigrationHistory history = new MigrationHistory(
+                () -> properties.getPropertyValue(tool.dataSource),
+                () -> List.of(
+                        properties.isReadableProperty(tool.tableName)
+                                        && properties.getPropertyValue(tool.tableName) instanceof String name
+                                ? new Table(name, tool.table.column)
+                                : tool.table),
+                true);
+        history.last = history.query();
+        return history;
+    }
+
+    /** Returns the history that the tools keep in a database by default. */
+    public static MigrationHistory in(DataSource database) {
+        return new MigrationHistory(() -> database, () -> List.of(FLYWAY, LIQUIBASE), false);
     }
 
     public static boolean isTool(Object bean) {
@@ -68,21 +104,27 @@ public final class MigrationHistory {
         return null;
     }
 
-    /** Returns whether a migration may have run since construction. Queries the database, and never fails. */
-    public boolean hasChanged() {
-        return before == null || !before.equals(read());
+    /** Queries the database, and never fails. */
+    public Reading read() {
+        Map<String, String> before = last;
+        Map<String, String> now = query();
+        last = now;
+        return new Reading(now, (before == null || now == null) ? hasTool : !before.equals(now));
     }
 
     /** Returns null after a failure. */
-    private @Nullable List<String> read() {
+    private @Nullable Map<String, String> query() {
         try {
-            if (!(bean.getPropertyValue(tool.dataSource) instanceof DataSource source)) {
-                return List.of();
+            if (!(dataSource.get() instanceof DataSource source)) {
+                return Map.of();
             }
             try (Connection connection = source.getConnection()) {
-                List<String> summaries = new ArrayList<>();
-                for (String sql : queries(connection.getMetaData())) {
-                    summaries.add(summary(connection, sql));
+                DatabaseMetaData database = connection.getMetaData();
+                Map<String, String> summaries = new HashMap<>();
+                for (Table table : tables.get()) {
+                    for (String sql : queries(database, table)) {
+                        summaries.put(database.getURL() + " " + sql, summary(connection, sql));
+                    }
                 }
                 return summaries;
             }
@@ -93,8 +135,8 @@ public final class MigrationHistory {
     }
 
     /** Searches all schemas, because the tool may migrate any of them, or one for each tenant. */
-    private Set<String> queries(DatabaseMetaData database) throws SQLException {
-        String table = Objects.toString(bean.getPropertyValue(tool.table), LIQUIBASE_TABLE);
+    private static Set<String> queries(DatabaseMetaData database, Table wanted) throws SQLException {
+        String table = wanted.name;
         String quote = database.getIdentifierQuoteString().strip();
         Set<String> queries = new TreeSet<>();
         for (String spelling :
@@ -106,7 +148,7 @@ public final class MigrationHistory {
                             .map(part -> quoted(part, quote))
                             .collect(Collectors.joining("."));
                     String column = columns.getString(4);
-                    if (tool.column.equalsIgnoreCase(column)) {
+                    if (wanted.column.equalsIgnoreCase(column)) {
                         queries.add("select count(*), max(" + quoted(column, quote) + ") from " + name);
                     }
                 }

@@ -1,6 +1,7 @@
 package io.concordcache.libraries;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.jooq.impl.DSL.field;
 import static org.jooq.impl.DSL.table;
@@ -22,11 +23,13 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.IntConsumer;
 import javax.cache.configuration.MutableConfiguration;
+import javax.sql.DataSource;
 import org.apache.ibatis.annotations.Param;
 import org.apache.ibatis.annotations.Select;
 import org.apache.ibatis.annotations.Update;
 import org.apache.ibatis.session.ExecutorType;
 import org.apache.ibatis.session.SqlSessionFactory;
+import org.flywaydb.core.Flyway;
 import org.hibernate.SessionFactory;
 import org.hibernate.stat.Statistics;
 import org.jooq.DSLContext;
@@ -41,6 +44,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mybatis.spring.SqlSessionTemplate;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.cache.CacheManager;
@@ -100,6 +104,19 @@ class SqlLibrariesIT {
         @Bean
         PersistenceManagedTypes entities() {
             return PersistenceManagedTypes.of(Product.class.getName());
+        }
+
+        @Bean
+        @Profile("rebuilt")
+        ApplicationRunner rebuild(DataSource database) {
+            return _ -> {
+                Flyway flyway = Flyway.configure()
+                        .dataSource(database)
+                        .cleanDisabled(false)
+                        .load();
+                flyway.clean();
+                flyway.migrate();
+            };
         }
 
         @Bean
@@ -252,6 +269,40 @@ class SqlLibrariesIT {
 
         assertThat(cachedPrice(start(url, tool, 1, () -> {}, lazy))).as("a hit").isEqualTo(10);
         assertThat(cachedPrice(start(url, tool, 2, () -> {}, lazy))).isEqualTo(1100);
+    }
+
+    @Test
+    void theNextStartNoticesTheMigrationOfAStartThatFailed() throws IOException {
+        String url = createDatabase("H2");
+        String onlySpring = "--concord.hibernate.enabled=false";
+        assertThat(cachedPrice(start(url, "liquibase", 1, () -> {}, onlySpring)))
+                .isEqualTo(10);
+        Runnable failure = () -> {
+            throw new IllegalStateException("after the migration");
+        };
+        assertThatThrownBy(() -> start(url, "liquibase", 2, failure, onlySpring))
+                .hasRootCauseMessage("after the migration");
+
+        assertThat(cachedPrice(start(url, "liquibase", 2, () -> {}, onlySpring)))
+                .isEqualTo(1000);
+    }
+
+    @Test
+    void anApplicationWithoutAToolNoticesTheMigrationsOfAJobAndOfARunner() throws IOException {
+        String url = createDatabase("H2");
+        String onlySpring = "--concord.hibernate.enabled=false";
+        Flyway.configure().dataSource(url, "sa", "").target("1").load().migrate();
+        ApplicationContext running = start(url, "none", 1, () -> {}, onlySpring);
+        assertThat(cachedPrice(running)).isEqualTo(10);
+        running.getBean(JdbcTemplate.class).update("update product set price = 11 where id = 1");
+        assertThat(cachedPrice(start(url, "none", 1, () -> {}, onlySpring)))
+                .as("a hit")
+                .isEqualTo(10);
+
+        Flyway.configure().dataSource(url, "sa", "").load().migrate();
+        assertThat(cachedPrice(start(url, "none", 2, () -> {}, onlySpring))).isEqualTo(1100);
+        assertThat(cachedPrice(start(url, "none", 2, () -> {}, onlySpring, "--spring.profiles.active=rebuilt")))
+                .isEqualTo(1000);
     }
 
     @Test
