@@ -32,13 +32,14 @@ final class DelegatingCacheInterceptor extends GuardedCacheInterceptor {
     public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
         MethodInterceptor interceptor = (MethodInterceptor) own;
         Method method = invocation.getMethod();
-        if (needsOwnLookup(method)) {
+        Object target = Objects.requireNonNull(invocation.getThis());
+        if (needsOwnLookup(method, target)) {
             return interceptor.invoke(invocation);
         }
         try {
             return guard(
                     invokerOf(invocation),
-                    Objects.requireNonNull(invocation.getThis()),
+                    target,
                     method,
                     invocation.getArguments(),
                     locking -> handle(interceptor, invocation, locking));

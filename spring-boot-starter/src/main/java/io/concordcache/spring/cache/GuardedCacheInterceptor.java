@@ -86,9 +86,17 @@ class GuardedCacheInterceptor extends CacheInterceptor implements Guard {
     }
 
     /** Returns whether a guarded call of the method depends on this class's {@link #getOperationContext}. */
-    final boolean needsOwnLookup(Method method) {
+    final boolean needsOwnLookup(Method method, Object target) {
         AsyncType type = asyncTypes.of(method);
-        return type != null && (type.isSuspending() || type.lookupSignature() != null);
+        return type != null
+                && (type.isSuspending() || type.lookupSignature() != null)
+                && operationsOf(method, AopProxyUtils.ultimateTargetClass(target)).stream()
+                        .anyMatch(CacheableOperation.class::isInstance);
+    }
+
+    private Collection<CacheOperation> operationsOf(Method method, Class<?> targetClass) {
+        return Objects.requireNonNullElse(
+                Objects.requireNonNull(getCacheOperationSource()).getCacheOperations(method, targetClass), List.of());
     }
 
     @Override
@@ -164,14 +172,10 @@ class GuardedCacheInterceptor extends CacheInterceptor implements Guard {
 
     /** Returns the puts and evictions that follow a method. */
     List<CacheOperation> lateChanges(Method method, Class<?> targetClass) {
-        Collection<CacheOperation> all =
-                Objects.requireNonNull(getCacheOperationSource()).getCacheOperations(method, targetClass);
-        return all == null
-                ? List.of()
-                : all.stream()
-                        .filter(each -> each instanceof CachePutOperation
-                                || (each instanceof CacheEvictOperation evict && !evict.isBeforeInvocation()))
-                        .toList();
+        return operationsOf(method, targetClass).stream()
+                .filter(each -> each instanceof CachePutOperation
+                        || (each instanceof CacheEvictOperation evict && !evict.isBeforeInvocation()))
+                .toList();
     }
 
     private static boolean needsResult(String expression) {
@@ -204,13 +208,10 @@ class GuardedCacheInterceptor extends CacheInterceptor implements Guard {
 
         @Override
         public boolean loads(String cache) {
-            Collection<CacheOperation> all = Objects.requireNonNull(getCacheOperationSource())
-                    .getCacheOperations(method, AopProxyUtils.ultimateTargetClass(target));
-            return all != null
-                    && all.stream()
-                            .anyMatch(each -> each instanceof CacheableOperation
-                                    && (each.getCacheNames().isEmpty()
-                                            || each.getCacheNames().contains(cache)));
+            return operationsOf(method, AopProxyUtils.ultimateTargetClass(target)).stream()
+                    .anyMatch(each -> each instanceof CacheableOperation
+                            && (each.getCacheNames().isEmpty()
+                                    || each.getCacheNames().contains(cache)));
         }
     }
 

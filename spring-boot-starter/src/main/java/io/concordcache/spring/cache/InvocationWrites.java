@@ -320,25 +320,24 @@ final class InvocationWrites implements AsyncType.PendingWrites {
             endNow(null);
             return isUntouched(result) ? result : type.forCaller(result, lookup, this);
         }
-        Object forCaller = type.forCaller(result, lookup, this);
+        Object forCaller = isUntouched(result)
+                        && type instanceof ReactiveType reactive
+                        && CoroutineResults.isCoroutine(reactive.adapter())
+                ? CoroutineResults.locking(reactive.adapter(), Objects.requireNonNull(result), this)
+                : type.forCaller(result, lookup, this);
         releaseUnlessSubscribed(held);
         return forCaller;
     }
 
-    /** Returns false for the immediate hit of a suspending function, and for a result that must not be converted. */
-    private boolean canReleaseLocks(AsyncType kind, @Nullable Object result) {
+    /** Returns false for the immediate hit of a suspending function. */
+    private static boolean canReleaseLocks(AsyncType kind, @Nullable Object result) {
         if (result == null) {
             return false;
         }
         if (kind instanceof FutureType) {
             return result instanceof CompletionStage;
         }
-        return ReactorSupport.isReactor(result) || !(kind.isSuspending() || (isUntouched(result) && isCoroutine(kind)));
-    }
-
-    private static boolean isCoroutine(AsyncType kind) {
-        return kind instanceof ReactiveType reactive
-                && reactive.adapter().getReactiveType().getName().startsWith("kotlinx.");
+        return ReactorSupport.isReactor(result) || !kind.isSuspending();
     }
 
     /** Returns whether no write precedes or follows the result. A conversion would cost a {@code Flow} its coroutine context. */

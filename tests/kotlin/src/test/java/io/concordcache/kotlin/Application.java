@@ -10,9 +10,13 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.interceptor.CacheInterceptor;
+import org.springframework.cache.interceptor.CacheOperationSource;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Profile;
 import org.springframework.util.ClassUtils;
 
 /** A running Spring Boot application with the annotated methods, which tests share. */
@@ -32,11 +36,24 @@ final class Application implements AutoCloseable {
         }
     }
 
+    /** Replaces Spring's interceptor with a subclass. */
+    @Configuration(proxyBeanMethods = false)
+    @Profile("own-interceptor")
+    static class OwnInterceptor {
+        @Bean
+        @SuppressWarnings("serial")
+        static CacheInterceptor cacheInterceptor(CacheOperationSource source) {
+            CacheInterceptor own = new CacheInterceptor() {};
+            own.setCacheOperationSource(source);
+            return own;
+        }
+    }
+
     private final ConfigurableApplicationContext context;
 
     Application(String... properties) {
         context = new SpringApplicationBuilder(
-                        Beans.class, kotlinClass("KotlinCoroutines"), kotlinClass("KotlinValues"))
+                        Beans.class, OwnInterceptor.class, kotlinClass("KotlinCoroutines"), kotlinClass("KotlinValues"))
                 .sources(
                         Stream.of(Operation.values()).map(ReactiveMethods::with).toArray(Class<?>[]::new))
                 .properties(Stream.of("json", "json-optional", "json-flow", "json-suspending-flow")

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -109,6 +111,49 @@ abstract class AsyncMethodsContract {
 
     @ParameterizedTest
     @MethodSource("stylesAndCallers")
+    void aKeyIsLockedUntilItsResultEnds(Style style, Caller caller) {
+        assertLockedUntilTheResultEnds(application(), style, caller);
+    }
+
+    /** Returns the style of Reactor that stores the same values. */
+    private static Style readLike(Style style) {
+        return switch (style) {
+            case MONO, DEFERRED, COMPLETION_STAGE, MAYBE, UNI, SUSPEND -> Style.MONO;
+            case FLUX, FLOW, PUBLISHER, OBSERVABLE, MULTI, SUSPEND_FLOW -> Style.FLUX;
+        };
+    }
+
+    static void assertLockedUntilTheResultEnds(Application application, Style style, Caller caller) {
+        for (Operation change : List.of(PUT, EVICT, EVICT_BEFORE)) {
+            for (boolean fails : List.of(false, true)) {
+                String key = newKey();
+                UnaryOperator<String> read =
+                        row -> caller.await(readLike(style).call(application, READ, key, () -> Mono.just(row)));
+                read.apply("old");
+                PendingBody body = new PendingBody();
+                CompletableFuture<String> pending = caller.start(style.call(application, change, key, body));
+                Caller.result(body.started);
+                read.apply("old");
+                assertThat(read.apply("new")).as("during %s", change).isEqualTo("new");
+
+                if (fails) {
+                    body.result.completeExceptionally(new IllegalArgumentException("from the method"));
+                    assertThatThrownBy(() -> Caller.result(pending)).hasMessage("from the method");
+                } else {
+                    body.result.complete("new");
+                    Caller.result(pending);
+                }
+                await("a hit after " + change)
+                        .pollDelay(Duration.ZERO)
+                        .pollInterval(Duration.ofMillis(10))
+                        .atMost(Duration.ofSeconds(5))
+                        .until(() -> read.apply(newKey()).equals(read.apply(newKey())));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("stylesAndCallers")
     void aSynchronizedLoadOutlivesItsCancelledCaller(Style style, Caller caller) {
         String key = newKey();
         PendingBody body = new PendingBody();
@@ -169,6 +214,14 @@ abstract class AsyncMethodsContract {
         String name = newKey();
         assertThat(caller.await(application().bean(Coroutines.class).names(name)))
                 .containsExactly(name, name);
+    }
+
+    @Test
+    void aFlowThatEvictsEarlyKeepsTheCoroutineContext() {
+        String name = newKey();
+        assertThat(Caller.ORDINARY_THREAD.await(
+                        application().bean(Coroutines.class).nameAfterEviction(name)))
+                .isEqualTo(name);
     }
 
     /** A proxy of Spring 6 cannot return a value class around a reference unless the call suspends, with any cache or none. */

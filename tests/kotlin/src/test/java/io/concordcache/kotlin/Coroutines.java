@@ -19,6 +19,9 @@ public interface Coroutines {
     /** Returns the coroutine names that a cached function and an uncached flow see when their caller has this one. */
     Mono<List<String>> names(String name);
 
+    /** Returns the coroutine name that a flow with an early eviction sees when its caller has this one. */
+    Mono<String> nameAfterEviction(String name);
+
     /** Emits on the thread that ends all delays. */
     Mono<Boolean> timer();
 }

@@ -53,6 +53,9 @@ open class Suspending {
 
     @Cacheable("a", condition = "false")
     open fun uncachedName() = flow { emit(name("")) }
+
+    @CacheEvict("a", key = "#key", beforeInvocation = true)
+    open fun nameAfterEviction(key: String) = flow { emit(name(key)) }
 }
 
 open class SuspendingFlows {
@@ -103,6 +106,9 @@ class KotlinCoroutines(private val values: Suspending, private val flows: Suspen
 
     override fun names(name: String) =
         mono(Unconfined + CoroutineName(name)) { listOf(values.name(name), values.uncachedName().single()) }
+
+    override fun nameAfterEviction(name: String) =
+        mono(Unconfined + CoroutineName(name)) { values.nameAfterEviction(name).single() }
 
     override fun timer() = mono(Unconfined) {
         while ("DefaultExecutor" !in Thread.currentThread().name) delay(1)
