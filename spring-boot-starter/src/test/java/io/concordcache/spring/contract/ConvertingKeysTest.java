@@ -77,6 +77,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.MimeType;
 import org.springframework.util.MimeTypeUtils;
 
 /** A put or eviction reaches every equal key, also if {@code equals} converts a field, so that equal keys have different stored forms. */
@@ -289,6 +290,19 @@ class ConvertingKeysTest {
                     assertThat(subject.read(new Name("ann"), "evicted")).isEqualTo("evicted");
                 }))
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @FieldSource("ROLES")
+    void anEvictionReachesEverySpellingOfACharset(StoreRole role) {
+        Subject subject = new Subject(role);
+        MimeType lower = MimeType.valueOf("text/plain;charset=utf8");
+        subject.read(lower, "old");
+        assertThat(subject.read(lower, "a miss")).isEqualTo("old");
+
+        subject.evict(MimeType.valueOf("text/plain;charset=UTF-8"));
+
+        assertThat(subject.read(lower, "new")).isEqualTo("new");
     }
 
     @ParameterizedTest

@@ -68,6 +68,9 @@ final class ConversionProbe {
             LocalDate.class,
             Sort.OTHER);
 
+    /** Its {@code equals} compares a transient copy of the charset, and ignores the case of the parameters' names. */
+    private static final String MIME_PARAMETERS = "org.springframework.util.MimeType.parameters";
+
     /** Null if the class compares identity, or cannot be copied. */
     private final @Nullable ObjectShape shape;
 
@@ -75,6 +78,9 @@ final class ConversionProbe {
 
     /** The stored fields, except the primitive numbers. */
     private final Field[] fields;
+
+    /** Null unless the class is one of Spring's MIME types. */
+    private final @Nullable Field mimeParameters;
 
     private final AtomicIntegerArray states;
     private volatile List<KeyConversion> conversions = List.of();
@@ -92,6 +98,11 @@ final class ConversionProbe {
                         || field.getType() == char.class)
                 .filter(field -> !ProbedBeans.isGenerated(field))
                 .toArray(Field[]::new);
+        mimeParameters = Stream.of(fields)
+                .filter(field ->
+                        MIME_PARAMETERS.equals(field.getDeclaringClass().getName() + "." + field.getName()))
+                .findAny()
+                .orElse(null);
         states = new AtomicIntegerArray(fields.length);
         isSettled = fields.length == 0;
     }
@@ -115,6 +126,11 @@ final class ConversionProbe {
 
     /** Returns the conversions that this and earlier instances have shown. Does not modify the bean. */
     List<KeyConversion> conversionsOf(Object bean) {
+        if (mimeParameters != null
+                && FieldLayout.get(mimeParameters, bean) instanceof Map<?, ?> map
+                && !map.isEmpty()) {
+            return List.of(new KeyConversion(Kind.NOTATION, bean.getClass(), mimeParameters.getName()));
+        }
         for (int i = 0; shape != null && i < fieldCount(); i++) {
             if ((states.get(i) & sortBit(FieldLayout.get(fields[i], bean))) == 0) {
                 probe(shape, bean);

@@ -9,6 +9,7 @@ import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,8 +27,11 @@ record EquivalentValues(Kind kind, Object one, Object equivalent, Object differe
     /** How many containers and beans may lie between a field and the value that is varied. */
     private static final int MAX_DEPTH = 3;
 
-    /** The most variants of one field. A text has five, so they cover the first twelve of a nested bean. */
+    /** The most variants of one field, besides those of the plain fields of the bean that it holds. */
     private static final int MAX_VARIANTS = 60;
+
+    /** The most variants of a value without parts. */
+    private static final int LEAF_VARIANTS = 5;
 
     private static final OffsetDateTime TIME = OffsetDateTime.of(2020, 1, 1, 12, 0, 0, 0, ZoneOffset.UTC);
 
@@ -43,7 +47,19 @@ record EquivalentValues(Kind kind, Object one, Object equivalent, Object differe
         }
         return Stream.concat(ofLeaf(sample), ofParts(sample, depth + 1))
                 .filter(values -> declared.isPrimitive() ? sample instanceof Character : values.fit(declared))
-                .limit(MAX_VARIANTS);
+                .limit(MAX_VARIANTS + LEAF_VARIANTS * fieldCount(sample));
+    }
+
+    private static long fieldCount(Object value) {
+        return ProbedBeans.isBean(value) && ObjectShape.shapeOf(value.getClass()) instanceof ObjectShape shape
+                ? shape.fields().size()
+                : 0;
+    }
+
+    private static boolean hasParts(@Nullable Object value) {
+        return value != null
+                && !HibernateObjects.isLazy(value)
+                && (ProbedBeans.isBean(value) || firstElement(value) != null);
     }
 
     private boolean fit(Class<?> declared) {
@@ -173,6 +189,7 @@ record EquivalentValues(Kind kind, Object one, Object equivalent, Object differe
         List<@Nullable Object> values = IsolatedCopies.detachedValues(shape, bean, depth);
         return IntStream.range(0, values.size())
                 .boxed()
+                .sorted(Comparator.comparing(i -> hasParts(values.get(i)))) // the limit must not hide a plain field
                 .flatMap(i -> within(
                         values.get(i),
                         shape.fields().get(i).getType(),

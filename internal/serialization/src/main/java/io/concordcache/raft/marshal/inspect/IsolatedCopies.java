@@ -10,16 +10,22 @@ import java.net.URI;
 import java.net.URL;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Currency;
 import java.util.Date;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
@@ -58,9 +64,36 @@ final class IsolatedCopies {
         for (int i = 0; i < values.size(); i++) {
             Object copy = of(values.get(i), depth + 1);
             Class<?> declared = shape.fields().get(i).getType();
-            values.set(i, declared.isPrimitive() || declared.isInstance(copy) ? copy : null);
+            values.set(
+                    i,
+                    declared.isPrimitive() || declared.isInstance(copy)
+                            ? copy
+                            : retyped(copy, values.get(i), declared));
         }
         return values;
+    }
+
+    /** Converts the copy of a container to the sorted set, sorted map or queue that a field declares. Returns null if that fails. */
+    @SuppressWarnings({"unchecked", "JdkObsolete"
+    }) // the copy has elements of the same classes, and a field may declare a LinkedList
+    private static @Nullable Object retyped(@Nullable Object copy, @Nullable Object original, Class<?> declared) {
+        try {
+            Object retyped = null;
+            if (original instanceof SortedSet<?> sorted && copy instanceof Collection<?> elements) {
+                Set<Object> set = new TreeSet<>((Comparator<Object>) sorted.comparator());
+                set.addAll(elements);
+                retyped = set;
+            } else if (original instanceof SortedMap<?, ?> sorted && copy instanceof Map<?, ?> entries) {
+                Map<Object, Object> map = new TreeMap<>((Comparator<Object>) sorted.comparator());
+                map.putAll(entries);
+                retyped = map;
+            } else if (copy instanceof Collection<?> elements) {
+                retyped = new LinkedList<>(elements);
+            }
+            return declared.isInstance(retyped) ? retyped : null;
+        } catch (RuntimeException e) { // a comparator may reject an incomplete element
+            return null;
+        }
     }
 
     private static @Nullable Object of(@Nullable Object value, int depth) {

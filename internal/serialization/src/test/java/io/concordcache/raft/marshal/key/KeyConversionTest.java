@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.LinkedList;
 import java.util.List;
 import java.util.Locale;
@@ -32,9 +33,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Stream;
 import javax.crypto.spec.SecretKeySpec;
 import javax.management.ObjectName;
 import javax.naming.ldap.LdapName;
@@ -495,6 +499,59 @@ class KeyConversionTest {
         }
         assertThat(kindOf(new Wide())).isNull();
         assertThat(Wide.calls).isBetween(1, 200);
+    }
+
+    record Form(
+            Five<Five<String>> pages,
+            String a,
+            String b,
+            String c,
+            String d,
+            String e,
+            String f,
+            String g,
+            String h,
+            String i,
+            String j,
+            String k,
+            String l,
+            String last)
+            implements Serializable {}
+
+    @Test
+    void anOwnerMayConvertTheLastOfManyFields() {
+        Form form = new Form(Five.of(Five.of("p")), "a", "b", "c", "d", "e", "f", "g", "h", "i", "j", "k", "l", "Ann");
+        assertThat(kindOf(new Key<>(form) {
+                    @Override
+                    Object compared() {
+                        return lower(value.last);
+                    }
+                }))
+                .isEqualTo(Kind.LETTER_CASE);
+    }
+
+    record Search(String text, SortedSet<String> tags, SortedMap<String, Integer> weights, Deque<String> path)
+            implements Serializable {
+        Search {
+            Stream.of(tags, weights, path).forEach(Objects::requireNonNull);
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Search that && text.equalsIgnoreCase(that.text) && tags.equals(that.tags);
+        }
+
+        @Override
+        public int hashCode() {
+            return tags.hashCode();
+        }
+    }
+
+    @Test
+    void aRecordMayRequireSortedComponentsAndQueues() {
+        Search search =
+                new Search("Ann", new TreeSet<>(Set.of("a")), new TreeMap<>(Map.of("a", 1)), new LinkedList<>());
+        assertThat(kindOf(search)).isEqualTo(Kind.LETTER_CASE);
     }
 
     record NormalRecord(String text) implements Serializable {
