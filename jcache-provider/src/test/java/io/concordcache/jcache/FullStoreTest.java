@@ -243,6 +243,21 @@ class FullStoreTest {
 
     @ParameterizedTest
     @BasicRoles
+    void putIfAbsentIsRejectedBeforeItsWriterRuns(StoreRole role) {
+        fill(role, unlimited().writeThrough(new SingletonFactory<>(rows)), "old");
+
+        assertThatThrownBy(() -> cache.putIfAbsent("new", LARGE)).isInstanceOf(CacheRejectedException.class);
+        assertThat(cache.putIfAbsent("old", LARGE)).isFalse();
+        assertThat(rows.written).isEqualTo(Map.of("old", "old"));
+
+        ballast.close();
+        assertThat(cache.putIfAbsent("new", "first")).isTrue();
+        assertThat(cache.putIfAbsent("new", "second")).isFalse();
+        assertThat(cache.get("new")).isEqualTo(rows.written.get("new")).isEqualTo("first");
+    }
+
+    @ParameterizedTest
+    @BasicRoles
     void aChangeThatTheWriterHasMadeSucceedsAndRemovesTheOldValue(StoreRole role) {
         fill(role, readThrough().writeThrough(new SingletonFactory<>(rows)), "a", "b", "c", "d", "e");
         String changed = LARGE + "changed";

@@ -187,10 +187,16 @@ public final class WritePath<K, V> {
                     ? write(bytes, Condition.ABSENT, put, Returning.NOTHING)
                     : written;
         }
-        return change(
+        Function<@Nullable EntrySnapshot, @Nullable Mutation> then =
+                seen -> seen == null || isUnreadable(seen.value()) ? put(null, stored, null) : null;
+        if (!loaderAndWriter.writesThrough()) {
+            return optimistically(bytes, then);
+        }
+        return written(locks.runWrite(
+                client.cacheId(),
                 bytes,
-                seen -> seen == null || isUnreadable(seen.value()) ? put(null, stored, null) : null,
-                () -> writeThrough(key, value));
+                () -> writeThrough.decideIfItFits(
+                        bytes, seen -> new Decision<>(then.apply(seen), seen, false, () -> writeThrough(key, value)))));
     }
 
     /**

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -57,6 +58,18 @@ final class WriteThrough {
      * the {@link Decision#writer} runs, and the decision runs again if the entry has changed.
      */
     <R> UpdateResult<R> decide(Bytes key, Function<@Nullable EntrySnapshot, Decision<R>> decision) {
+        return decide(key, decision, (_, _) -> {});
+    }
+
+    /** Like {@link #decide}, for a put whose success tells that later callers find the entry. A full store rejects it before the writer runs. */
+    <R> UpdateResult<R> decideIfItFits(Bytes key, Function<@Nullable EntrySnapshot, Decision<R>> decision) {
+        return decide(key, decision, (held, put) -> held.requireRoom(key, put));
+    }
+
+    private <R> UpdateResult<R> decide(
+            Bytes key,
+            Function<@Nullable EntrySnapshot, Decision<R>> decision,
+            BiConsumer<Locks, Mutation> beforeWriter) {
         try (Locks held = new Locks(client.lockMillis())) {
             EntrySnapshot seen = held.lock(key);
             for (int run = 1; ; run++) {
@@ -69,6 +82,7 @@ final class WriteThrough {
                 if (made.isLoad()) {
                     return held.load(held.of(key), mutation, made.result(), seen);
                 }
+                beforeWriter.accept(held, mutation);
                 Runnable writer = made.writer();
                 if (writer != null
                         && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began) > client.lockMillis() / 2) {
@@ -206,6 +220,12 @@ final class WriteThrough {
                 locks.put(key, new LockedKey(key, token, entry.version(), entry.expiresAtMillis(), stamp));
             }
             return EntrySnapshot.of(entry);
+        }
+
+        /** Sends the put with a condition that fails, because a token is no entry's version. The store checks its room before that. */
+        private void requireRoom(Bytes key, Mutation put) {
+            LockedKey lock = of(key);
+            var _ = client.write(write(lock, put).when(new Condition.VersionIs(lock.token())));
         }
 
         /** Runs the writer's write. If that fails, it may have changed the rows all the same, so their entries are dropped. */
