@@ -3,6 +3,7 @@ package io.concordcache.jcache;
 import io.concordcache.raft.config.ReplicaLagSetting;
 import io.concordcache.raft.jdbc.CommitFailures;
 import io.concordcache.raft.jdbc.NarayanaCommits;
+import io.concordcache.raft.jdbc.SilentRollbacks;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.MarshalInternals;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -12,6 +13,7 @@ import java.io.NotSerializableException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
@@ -86,6 +88,11 @@ public final class ConcordSupport implements ProviderSupport {
     @Override
     public boolean hasUnansweredCommit(Object part) {
         return hasJdbc() && NarayanaCommits.isOutcomeUnknown(part);
+    }
+
+    @Override
+    public BooleanSupplier watchSilentRollbacks(long sinceNanos) {
+        return SilentRollbacks.watch(sinceNanos);
     }
 
     @Override

@@ -13,6 +13,8 @@ import io.concordcache.hibernate.transaction.ChangedLevels;
 import io.concordcache.hibernate.transaction.EarlyCommits;
 import io.concordcache.hibernate.transaction.SqlEffect;
 import io.concordcache.hibernate.write.WritePlan;
+import io.concordcache.raft.jdbc.DriverConnections;
+import io.concordcache.raft.jdbc.SilentRollbacks;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -25,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 /** Finds what the statements of one connection change, and passes that to its transaction. Confined to the connection's thread. */
 final class ConnectionWrites implements ConnectionAdvice {
     private static final long UNPLANNED = -1;
+
+    /** The class of the SQL states with which a database reports that it has rolled back, as after a deadlock. */
+    private static final String TRANSACTION_ROLLBACK = "40";
 
     private final Audience audience;
     private final Connection target;
@@ -252,6 +257,7 @@ final class ConnectionWrites implements ConnectionAdvice {
         private final @Nullable String prepared;
         private final @Nullable Object author;
         private @Nullable String lastSql;
+        private boolean mayRollBack;
         private @Nullable WriteSet batch;
 
         /** The audience's version before the next execution or batch was planned. */
@@ -276,6 +282,10 @@ final class ConnectionWrites implements ConnectionAdvice {
             }
             if (author == null && !isRepeated) {
                 ChangedLevels.levelOf(sql).ifPresent(ConnectionWrites.this::onIsolationLevel);
+            }
+            mayRollBack = isRepeated ? mayRollBack : SqlEffect.mayRollBack(sql);
+            if (mayRollBack) {
+                SilentRollbacks.record();
             }
             checks.beforeStatement(sql, parameters);
             if (planVersion == UNPLANNED) {
@@ -317,6 +327,12 @@ final class ConnectionWrites implements ConnectionAdvice {
                     afterAnswer(writes, isWrite || !(result instanceof ResultSet));
                 }
                 return result;
+            } catch (SQLException e) {
+                if (String.valueOf(e.getSQLState()).startsWith(TRANSACTION_ROLLBACK)
+                        || DriverConnections.isAborted(target)) {
+                    SilentRollbacks.record(); // the application may catch the exception, and commit
+                }
+                throw e;
             } finally {
                 if (earlier != null) {
                     earlier.run();

@@ -5,6 +5,7 @@ import io.concordcache.hibernate.sql.SqlText;
 import io.concordcache.hibernate.sql.SqlTokens;
 import java.util.Comparator;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.hibernate.dialect.Dialect;
 import org.hibernate.dialect.MySQLDialect;
 import org.hibernate.dialect.PostgreSQLDialect;
@@ -22,6 +23,16 @@ public enum SqlEffect {
             List.of("replace", "values", "show", "explain", "savepoint", "release", "rollback");
     private static final List<String> DDL = List.of(
             "truncate", "create", "alter", "drop", "rename", "comment", "grant", "revoke", "analyze", "optimize");
+
+    private static final Pattern ROLLBACK = Pattern.compile("rollback", Pattern.CASE_INSENSITIVE | Pattern.LITERAL);
+
+    /** Returns whether a statement or script may roll back, to a savepoint or entirely. */
+    public static boolean mayRollBack(String sql) {
+        return !isPlainDml(sql)
+                && ROLLBACK.matcher(sql).find()
+                && SqlText.of(sql, SqlSyntax.UNKNOWN)
+                        .may(script -> script.statements().stream().anyMatch(each -> each.is(0, "rollback")));
+    }
 
     /** In a transaction on PostgreSQL, neither DDL nor a procedure can commit. */
     static boolean commitsOnlyExplicitly(Dialect dialect) {

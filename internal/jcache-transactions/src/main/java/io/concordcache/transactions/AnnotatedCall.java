@@ -39,11 +39,15 @@ public final class AnnotatedCall {
     private volatile boolean isRolledBack;
     private volatile boolean hasSilentRollback;
     private volatile boolean hasFailed;
+    private volatile long enteredNanos;
     private boolean isLocked;
     private boolean isComplete;
 
     /** Whether the writes behind the call's puts may have happened outside of its present locks, or in another order. */
     private volatile boolean hasUnorderedValues;
+
+    /** Whether a commit in the method has changed an entity, of which the method's result may have copied the earlier state. */
+    private volatile boolean hasOutdatedCopies;
 
     /** The method's own database transaction while it lasts. It borrows the locks, so that they do not refuse its values. */
     private @Nullable CacheTransaction borrower;
@@ -112,6 +116,7 @@ public final class AnnotatedCall {
         if (enclosing != null
                 || held == null
                 || isRolledBack()
+                || hasOutdatedCopies
                 || (target.hasSoftLocks() && (hasUnorderedValues || !target.writesThrough()))) {
             return transaction();
         }
@@ -182,6 +187,7 @@ public final class AnnotatedCall {
     /** Call just before the method, and {@link #exit} just after it, on the same thread. */
     public void enter() {
         isRunning = true;
+        enteredNanos = System.nanoTime();
         keepRenewing(transaction());
         if (enclosing instanceof CacheTransaction outer) {
             hideResultsIn(outer);
@@ -228,6 +234,9 @@ public final class AnnotatedCall {
 
     public synchronized void exit() {
         isRunning = false;
+        if (Providers.watchSilentRollbacks(enteredNanos).getAsBoolean()) {
+            hasSilentRollback = true;
+        }
         reveals.forEach(Runnable::run);
         reveals.clear();
         coordinator.pop();
@@ -333,6 +342,9 @@ public final class AnnotatedCall {
         if (holder != null && isLocked && !hasFailed) {
             precautions.undo(holder, change -> change.certainty() == ExpectedChange.Certainty.IF_RESULT_MATCHES);
         }
+        if (holder != null && hasOutdatedCopies) {
+            holder.dropCopies();
+        }
         isLocked = false;
         isComplete = true;
         CacheTransaction held = own;
@@ -371,6 +383,9 @@ public final class AnnotatedCall {
     }
 
     synchronized void beforeCommit(CacheTransaction inner) {
+        if (hasChanges()) {
+            inner.onFlushedChange(() -> hasOutdatedCopies = true);
+        }
         if (inner.equals(borrower)) {
             takeLocksBack(inner);
         } else {

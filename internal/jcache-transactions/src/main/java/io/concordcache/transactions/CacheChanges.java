@@ -215,6 +215,18 @@ final class CacheChanges {
         values.values().removeIf(own -> !(own instanceof StoredPut));
     }
 
+    boolean hasCopy(Object key) {
+        return isCopy(values.get(access.id(key)));
+    }
+
+    void dropCopies() {
+        values.values().removeIf(CacheChanges::isCopy);
+    }
+
+    private static boolean isCopy(@Nullable Value own) {
+        return own instanceof GuardedPut put && put.value.isCopy();
+    }
+
     /** Notices the direct puts of other threads. */
     private void keepIfPutDirectly(Object id, @Nullable Removal removal) {
         if (removal != null
@@ -330,7 +342,9 @@ final class CacheChanges {
             hasStoredUnguarded = true;
             return store.test(value);
         }
-        PendingValue pending = new PendingValue(value, PendingValue.Origin.LOAD, access, contexts);
+        PendingValue.Origin origin =
+                load.transaction().isReadOnly() ? PendingValue.Origin.READ_ONLY_LOAD : PendingValue.Origin.LOAD;
+        PendingValue pending = new PendingValue(value, origin, access, contexts);
         loadedBytes += pending.bytes() + LOAD_OVERHEAD_BYTES;
         values.put(
                 load.id(),

@@ -41,7 +41,7 @@ public final class CacheTransaction {
     public enum Mode {
         READ_WRITE,
 
-        /** Its loads are shared at once, until it changes a cache. */
+        /** Its loads are shared at once, until it changes a cache or {@linkplain CacheTransaction#watchWrites may have written}. */
         READ_ONLY,
 
         /** The writes have been committed before the changes are made, so a failed change is not reported again. */
@@ -90,6 +90,14 @@ public final class CacheTransaction {
     private final AtomicLong sequence = new AtomicLong();
     private final CompletableFuture<Boolean> completed = new CompletableFuture<>();
     private final LockRenewer renewer = new LockRenewer(completed, this::renew);
+    private final BooleanSupplier hasSilentRollback;
+
+    /** What to run, once, when a flush changes an entity. */
+    private final List<Runnable> flushActions = new ArrayList<>(0);
+
+    private boolean hasCopies;
+    private boolean watchesFlushes;
+    private volatile BooleanSupplier mayHaveWritten = () -> false;
     private volatile ReadMark began;
     private volatile State state = State.ACTIVE;
     private volatile boolean isEmpty = true;
@@ -102,6 +110,7 @@ public final class CacheTransaction {
         this.contexts = contexts;
         this.began = began;
         this.mode = mode;
+        this.hasSilentRollback = mode == Mode.COMMITTED ? () -> false : Providers.watchSilentRollbacks(began.nanos());
     }
 
     private <T extends @Nullable Object> T locked(Supplier<T> step) {
@@ -136,7 +145,17 @@ public final class CacheTransaction {
 
     /** Returns whether what the transaction computes may reflect uncommitted writes. */
     boolean isPrivate() {
-        return state != State.COMMITTED && (mode != Mode.READ_ONLY || sequence.get() > 0);
+        return state != State.COMMITTED && (!isReadOnly() || mayHaveWritten.getAsBoolean());
+    }
+
+    /** Returns whether it is declared read-only, and has changed no cache. */
+    boolean isReadOnly() {
+        return mode == Mode.READ_ONLY && sequence.get() == 0;
+    }
+
+    /** Sets how a read-only transaction learns of writes, which not every database refuses. Any thread may run the test. */
+    public void watchWrites(BooleanSupplier mayHaveWritten) {
+        this.mayHaveWritten = mayHaveWritten;
     }
 
     CompletableFuture<Boolean> completed() {
@@ -168,6 +187,7 @@ public final class CacheTransaction {
         return isEmpty
                 ? null
                 : this.<@Nullable Lookup>locked(() -> {
+                    followSilentRollback();
                     CacheChanges changes = caches.get(cache);
                     if (bypassed.contains(cache.getName()) || isHidden(cache.getName(), key)) {
                         return new Lookup(null, Set.of());
@@ -307,6 +327,33 @@ public final class CacheTransaction {
         runLocked(() -> caches.values().forEach(CacheChanges::dropValues));
     }
 
+    /** Keeps the puts from being stored that may have {@linkplain PendingValue#isCopy copied} the earlier state of an entity. */
+    void dropCopies() {
+        runLocked(() -> {
+            hasCopies = false;
+            caches.values().forEach(CacheChanges::dropCopies);
+        });
+    }
+
+    /** Runs the action if a later flush changes an entity. Call on the transaction's thread. */
+    void onFlushedChange(Runnable action) {
+        runLocked(() -> {
+            flushActions.add(action);
+            watchFlushes();
+        });
+    }
+
+    private void watchFlushes() {
+        watchesFlushes = watchesFlushes
+                || contexts.watchFlushes(
+                        () -> locked(() -> !hasEnded() && (hasCopies || !flushActions.isEmpty())),
+                        () -> runLocked(() -> {
+                            dropCopies();
+                            flushActions.forEach(Runnable::run);
+                            flushActions.clear();
+                        }));
+    }
+
     private void forChangesIn(CacheTarget target, Consumer<CacheChanges> step) {
         runLocked(() -> caches.values().stream()
                 .filter(changes -> changes.target().name().equals(target.name()))
@@ -330,6 +377,10 @@ public final class CacheTransaction {
     private void put(CacheTarget target, Object key, Object value, PendingValue.Origin origin) {
         var _ = change(target, key, (changes, access) -> {
             changes.put(key, value, origin, sourceStamp(access), sequence.get());
+            if (mode != Mode.COMMITTED && changes.hasCopy(key)) {
+                hasCopies = true;
+                watchFlushes();
+            }
             return true;
         });
     }
@@ -451,6 +502,13 @@ public final class CacheTransaction {
                 .forEach(changes -> changes.rollBackTo(savepoint).forEach(key -> reserve(changes.target(), key))));
     }
 
+    /** Its extent is unknown, and PostgreSQL also discards what follows a failed statement. So later values are dropped too. */
+    private void followSilentRollback() {
+        if (!hasEnded() && hasSilentRollback.getAsBoolean()) {
+            rollBackTo(Long.MAX_VALUE);
+        }
+    }
+
     /** Asks which entities of its values are managed, while their persistence contexts are open. */
     void inspectEntities() {
         runLocked(() -> caches.values().forEach(CacheChanges::beforeCommit));
@@ -501,7 +559,9 @@ public final class CacheTransaction {
             if (hasEnded()) {
                 return null;
             }
-            if (isCommitted) { // in case the commit was not announced
+            if (isCommitted) {
+                followSilentRollback();
+                // In case the commit was not announced.
                 outdated.forEach(target -> reserveResults(target, null));
             }
             state = isCommitted ? State.COMMITTED : State.ROLLED_BACK;

@@ -126,6 +126,10 @@ final class EntityTracker {
         return !isComplete || !owners.isEmpty();
     }
 
+    boolean hasEntities() {
+        return owners.stream().anyMatch(owner -> owner.entity != null);
+    }
+
     private void attempt(Runnable inspection) {
         try {
             inspection.run();

@@ -119,6 +119,7 @@ public final class GuardedLoad {
     private final CacheAccess.Load load;
     private final @Nullable Start start;
     private final boolean wasPrivate;
+    private final BooleanSupplier isRolledBack;
     private final @Nullable Consumer<@Nullable Throwable> endRefresh;
 
     private GuardedLoad(
@@ -132,6 +133,7 @@ public final class GuardedLoad {
         this.loadAt = loadAt;
         this.sourceStamp = request.sourceStamp(since);
         this.sourceNanos = request.sourceNanos(beganNanos);
+        this.isRolledBack = Providers.watchSilentRollbacks(beganNanos);
         this.lag = request.lag.watch(beganNanos);
         this.load = loadAt.apply(sourceStamp);
         this.endRefresh = endRefresh;
@@ -162,6 +164,9 @@ public final class GuardedLoad {
 
     /** Stores the value unless it may be stale; if it {@link #isPrivate}, at the commit. Returns false if it was refused. Blocks. */
     public boolean store(Object value) {
+        if (isRolledBack.getAsBoolean()) {
+            return false;
+        }
         Object prepared = endRefresh == null
                 ? request.target.prepare(access, request.key, value)
                 : request.target.prepareRefresh(access, request.key, value);
@@ -193,7 +198,11 @@ public final class GuardedLoad {
 
     /** Like {@link #isShareable}, for the loading caller, which drops its value otherwise. */
     public boolean isStorable() {
-        return !wasPrivate && !isPrivate() && isCurrent(load, sourceStamp);
+        return isCommittedData() && isCurrent(load, sourceStamp);
+    }
+
+    private boolean isCommittedData() {
+        return !wasPrivate && !isPrivate() && !isRolledBack.getAsBoolean();
     }
 
     private long backdatedStamp() {
@@ -223,7 +232,7 @@ public final class GuardedLoad {
 
     /** Returns whether the outcome may be given to other callers: the key is absent, and nobody has written it since. Blocks. */
     public boolean isShareable() {
-        return !wasPrivate && !isPrivate() && load.isCurrent().getAsBoolean();
+        return isCommittedData() && load.isCurrent().getAsBoolean();
     }
 
     /** Lets others refresh the entry. Counts the method's failure, unless it is null. */

@@ -21,6 +21,8 @@ final class PendingValue {
     enum Origin {
         /** The result of a miss, which a changed entity may no longer belong to. */
         LOAD,
+        /** The result of a miss in a read-only transaction, whose commit saves no entity. */
+        READ_ONLY_LOAD,
         /** An annotation's put. If another object than a managed entity has changed, the database may have either state. */
         ANNOTATION_PUT,
         /** A direct put, which may have no source to load it from. */
@@ -52,11 +54,18 @@ final class PendingValue {
         this.access = access;
         this.returned = access.snapshot(prepared);
         this.value = returned.original();
-        this.entities = EntityTracker.of(value, contexts, MIN_NODES + NODES_PER_BYTE * returned.bytes());
+        this.entities = origin == Origin.READ_ONLY_LOAD
+                ? null
+                : EntityTracker.of(value, contexts, MIN_NODES + NODES_PER_BYTE * returned.bytes());
     }
 
     long bytes() {
         return returned.bytes() + (entities == null ? 0 : entities.bytes());
+    }
+
+    /** Returns whether it is an annotation's put without entities, such as a DTO. It does not follow what a flush sets, such as a version. */
+    boolean isCopy() {
+        return origin == Origin.ANNOTATION_PUT && (entities == null || !entities.hasEntities());
     }
 
     void beforeCommit() {
@@ -85,6 +94,9 @@ final class PendingValue {
     /** Returns what its own transaction finds; null for a miss. */
     @Nullable
     Object toRead() {
+        if (origin == Origin.READ_ONLY_LOAD) {
+            return returned.read();
+        }
         if (origin != Origin.LOAD) {
             State state = state();
             return switch (state) {
@@ -121,6 +133,7 @@ final class PendingValue {
         boolean hasChangedEntity = hasUncertain || changes.contains(Change.MANAGED);
         return switch (origin) {
             case LOAD -> hasChangedEntity ? State.NONE : State.AS_RETURNED;
+            case READ_ONLY_LOAD -> State.AS_RETURNED;
             case ANNOTATION_PUT -> hasOther || hasUncertain ? State.NONE : State.CURRENT;
             case DIRECT_PUT -> hasOther && !hasChangedEntity ? State.AS_RETURNED : State.CURRENT;
         };

@@ -1,5 +1,7 @@
 package io.concordcache.transactions;
 
+import java.util.function.BooleanSupplier;
+
 /** The JPA persistence contexts of the calling thread, as far as an adapter can see them. */
 public interface PersistenceContexts {
     PersistenceContexts UNKNOWN = object -> Status.UNKNOWN;
@@ -15,4 +17,14 @@ public interface PersistenceContexts {
 
     /** Loads nothing, and never throws. */
     Status statusOf(Object object);
+
+    /**
+     * Reports each later flush that itself changes an entity, as by a new version or timestamp. Never throws.
+     *
+     * @param isNeeded is asked before each flush, because watching it takes time
+     * @return false if there is no context that can be watched
+     */
+    default boolean watchFlushes(BooleanSupplier isNeeded, Runnable onChange) {
+        return false;
+    }
 }

@@ -5,6 +5,7 @@ import io.concordcache.spi.ProviderSupport;
 import java.time.Duration;
 import java.util.List;
 import java.util.ServiceLoader;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import javax.cache.Cache;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,11 @@ public final class Providers {
     /** See {@link ProviderSupport#hasUnansweredCommit}. No other provider can keep a key locked. */
     public static boolean hasUnansweredCommit(Object part) {
         return CONCORD != null && CONCORD.hasUnansweredCommit(part);
+    }
+
+    /** See {@link ProviderSupport#watchSilentRollbacks}. */
+    static BooleanSupplier watchSilentRollbacks(long sinceNanos) {
+        return CONCORD == null ? () -> false : CONCORD.watchSilentRollbacks(sinceNanos);
     }
 
     /** A wrapper around a Concord cache is treated as another provider, since it may change keys. */

@@ -2,6 +2,7 @@ package io.concordcache.spi;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
@@ -53,4 +54,10 @@ public interface ProviderSupport {
      * @param part any object of the transaction manager, for its class loader
      */
     boolean hasUnansweredCommit(Object part);
+
+    /**
+     * Returns a test of whether the database has undone work of the calling thread since this {@link System#nanoTime}, although a commit may still
+     * succeed. It covers only the connections that Concord observes. Any thread may run it.
+     */
+    BooleanSupplier watchSilentRollbacks(long sinceNanos);
 }

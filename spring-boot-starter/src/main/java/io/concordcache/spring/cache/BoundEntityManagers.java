@@ -1,6 +1,7 @@
 package io.concordcache.spring.cache;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.concordcache.spring.compat.FlushWatcher;
 import io.concordcache.spring.compat.SpringCheck;
 import io.concordcache.transactions.PersistenceContexts;
 import jakarta.persistence.EntityManager;
@@ -8,6 +9,7 @@ import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.metamodel.EntityType;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.hibernate.Session;
 import org.slf4j.LoggerFactory;
@@ -41,6 +43,23 @@ final class BoundEntityManagers implements PersistenceContexts {
             }
         }
         return status;
+    }
+
+    @Override
+    public boolean watchFlushes(BooleanSupplier isNeeded, Runnable onChange) {
+        boolean isWatched = false;
+        for (Object resource :
+                TransactionSynchronizationManager.getResourceMap().values()) {
+            try {
+                isWatched |= SpringCheck.HAS_HIBERNATE
+                        && resource instanceof EntityManagerHolder holder
+                        && holder.getEntityManager().isOpen()
+                        && FlushWatcher.watch(holder.getEntityManager(), isNeeded, onChange);
+            } catch (RuntimeException | LinkageError e) {
+                LoggerFactory.getLogger(getClass()).debug("An entity manager could not be watched", e);
+            }
+        }
+        return isWatched;
     }
 
     /** Asking about any other class would throw, and may mark the transaction for rollback. */

@@ -2,6 +2,7 @@ package io.concordcache.spring.cache;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.concordcache.spi.ReadMark;
+import io.concordcache.spring.compat.BoundConnection;
 import io.concordcache.spring.compat.GuardReport;
 import io.concordcache.spring.compat.SpringCheck;
 import io.concordcache.spring.compat.TransactionNames;
@@ -117,13 +118,14 @@ final class SpringTransactions {
 
                 @Override
                 public void beforeRollback(TransactionExecution transaction) {
-                    if (TransactionSynchronizationManager.getResource(SpringTransactions.this)
-                            instanceof Completion bound) {
+                    Completion bound =
+                            (Completion) TransactionSynchronizationManager.getResource(SpringTransactions.this);
+                    if (bound != null) {
                         bound.isEndingNested = transaction.isNested();
                     }
                     if (transaction instanceof AbstractTransactionStatus status
                             && status.isLocalRollbackOnly()
-                            && !status.isReadOnly()) {
+                            && (!status.isReadOnly() || (bound != null && bound.mayHaveWritten()))) {
                         coordinator.afterSilentRollback();
                     }
                 }
@@ -234,6 +236,7 @@ final class SpringTransactions {
         private @Nullable Object holder;
 
         private boolean isEndingNested;
+        private volatile boolean mayHaveWritten;
 
         /** Whether the database rolls back although the commit succeeds. */
         private boolean isAborted;
@@ -246,6 +249,16 @@ final class SpringTransactions {
         Completion(CacheTransaction.Mode mode) {
             this.mode = mode;
             this.scope = coordinator.begin(mode, TransactionSynchronizationManager.getCurrentTransactionName());
+            mayHaveWritten = mode == CacheTransaction.Mode.READ_WRITE;
+            scope.watchWrites(this::mayHaveWritten);
+        }
+
+        /** Many databases let a read-only transaction write. Only its own thread can inspect its connections. */
+        boolean mayHaveWritten() {
+            if (!mayHaveWritten && equals(TransactionSynchronizationManager.getResource(SpringTransactions.this))) {
+                mayHaveWritten = !SpringCheck.HAS_JDBC || BoundConnection.mayHaveWritten(holder);
+            }
+            return mayHaveWritten;
         }
 
         @Override
@@ -267,7 +280,7 @@ final class SpringTransactions {
         @Override
         public void savepointRollback(Object savepoint) {
             scope.rollBackTo(savepoints.getOrDefault(savepoint, 0L));
-            if (!isEndingNested && mode == CacheTransaction.Mode.READ_WRITE) {
+            if (!isEndingNested && mayHaveWritten()) {
                 coordinator.afterSilentRollback(); // by the application itself, so no exception follows
             }
             isEndingNested = false;

@@ -1,6 +1,7 @@
 package io.concordcache.spring.compat;
 
 import io.concordcache.hibernate.compat.connection.ConnectionObserver;
+import io.concordcache.raft.jdbc.DriverConnections;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -40,6 +41,13 @@ public record BoundConnection(Object holder, @Nullable DataSource source, Connec
         return all;
     }
 
+    /** Returns false if the calling thread's transaction, which has this resource, is known to have no uncommitted writes. */
+    public static boolean mayHaveWritten(@Nullable Object holder) {
+        boolean isVisible =
+                holder instanceof ConnectionHolder || (SpringCheck.HAS_HIBERNATE && Sessions.isOfHibernate(holder));
+        return !isVisible || all().stream().anyMatch(bound -> DriverConnections.mayHaveWritten(bound.connection));
+    }
+
     private static @Nullable BoundConnection of(Object key, Object holder) {
         // Any other handle acquires a connection when it is asked.
         if (holder instanceof ConnectionHolder jdbc
@@ -52,6 +60,12 @@ public record BoundConnection(Object holder, @Nullable DataSource source, Connec
 
     /** Loaded only with Hibernate. */
     private static final class Sessions {
+        static boolean isOfHibernate(@Nullable Object holder) {
+            return holder instanceof EntityManagerHolder jpa
+                    && jpa.getEntityManager().isOpen()
+                    && jpa.getEntityManager().getDelegate() instanceof SharedSessionContractImplementor;
+        }
+
         static @Nullable BoundConnection of(Object key, Object holder) {
             if (holder instanceof EntityManagerHolder jpa
                     && jpa.getEntityManager().isOpen()

@@ -56,6 +56,7 @@ class MysqlDetectionTest {
             connection.setReadOnly(true);
             connection.setAutoCommit(false);
             int before = selects.get();
+            assertThat(DriverConnections.mayHaveWritten(connection)).isEqualTo(database == Database.MARIADB);
             for (int i = 0; i < 3; i++) {
                 assertThat(detector.isReplica(connection)).isFalse();
             }

@@ -10,6 +10,8 @@ import io.concordcache.hibernate.SharedServers;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.Savepoint;
+import java.sql.Statement;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -282,6 +284,75 @@ class PostgresqlTransactionsTest {
                         status.rollbackToSavepoint(savepoint);
                         return result;
                     }));
+        });
+    }
+
+    @Test
+    void aMethodPublishesNothingAfterARollbackThatOnlyItsConnectionShows() {
+        Bank.withSecondLevelCache(pool).run(context -> {
+            Bank bank = new Bank(context);
+            assertNothingIsPublished(
+                    bank,
+                    work -> bank.write(() -> {
+                        bank.jdbc.execute("savepoint s");
+                        int result = work.get();
+                        bank.jdbc.execute("/* undo */ ROLLBACK TO s");
+                        return result;
+                    }));
+            assertNothingIsPublished(
+                    bank,
+                    work -> bank.write(() -> bank.jdbc.execute((Connection connection) -> {
+                        Savepoint savepoint = connection.setSavepoint();
+                        int result = work.get();
+                        connection.rollback(savepoint);
+                        return result;
+                    })));
+
+            long id = bank.unusedId();
+            bank.write(() -> {
+                bank.jdbc.execute("savepoint s");
+                bank.balances.put(id, () -> bank.update(id, 70));
+                bank.jdbc.execute("rollback to s");
+                assertThat(bank.balances.get(id, () -> bank.select(id))).isEqualTo(100);
+                return null;
+            });
+            bank.write(() -> bank.balances.put(id, () -> {
+                bank.jdbc.execute("SELECT 'rollback'");
+                return bank.update(id, 80);
+            }));
+            assertThat(bank.balances.get(id, () -> 0)).isEqualTo(80);
+        });
+    }
+
+    /** As in CDI, the transaction's connection is not bound to the thread when it commits. */
+    @Test
+    void aMethodPublishesNothingAfterAFailedStatementOnAnUnboundConnection() {
+        Bank.withSecondLevelCache(pool).run(context -> {
+            Bank bank = new Bank(context);
+            long id = bank.unusedId();
+            try (Connection unbound = context.getBean(DataSource.class).getConnection();
+                    Statement statement = unbound.createStatement()) {
+                unbound.setAutoCommit(false);
+                statement.execute("update account set balance = 70 where id = " + id);
+                bank.write(() -> {
+                    bank.balances.put(id, () -> 70);
+                    return assertThatThrownBy(() -> statement.execute("select 1 / 0"));
+                });
+                unbound.commit();
+            }
+            assertThat(bank.balances.get(id, () -> bank.select(id))).isEqualTo(100);
+        });
+    }
+
+    @Test
+    void aTransactionThatTheDatabaseKeepsFromWritingSharesItsLoadsAtOnce() {
+        Bank.withJpa(pool).run(context -> {
+            Bank bank = new Bank(context);
+            bank.read(() -> {
+                bank.balances.get(1, () -> bank.select(1));
+                return assertThat(bank.write(() -> bank.balances.get(1, () -> 0)))
+                        .isEqualTo(100);
+            });
         });
     }
 

@@ -35,6 +35,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.cache.configuration.MutableConfiguration;
 import org.hibernate.Hibernate;
 import org.hibernate.Session;
@@ -297,6 +299,53 @@ class ReturnedValuesTest {
         }
 
         @Test
+        void aDtoIsNotCachedWithTheVersionFromBeforeTheFlush() {
+            assertThat(cachedAfter((key, card) -> {
+                        card.number = "4712";
+                        methods.put(key, card.toString(), NOTHING);
+                    }))
+                    .isEqualTo("miss");
+            assertThat(cachedAfter((key, card) -> {
+                        card.number = "4712";
+                        methods.put(key, card.toString(), NOTHING);
+                        entities.createQuery("from ReturnedCard", Card.class).getResultList();
+                        entities.clear();
+                    }))
+                    .isEqualTo("miss");
+        }
+
+        @Test
+        void aDtoIsCachedIfTheFlushChangesNoEntity() {
+            assertThat(cachedAfter((key, card) -> {
+                        card.number = "4712";
+                        entities.flush();
+                        methods.put(key, card.toString(), NOTHING);
+                    }))
+                    .isEqualTo("4712 v1");
+            assertThat(cachedAfter((key, card) -> methods.put(key, "Bea", () -> card.holder.rename("Bea"))))
+                    .isEqualTo("Bea");
+        }
+
+        @Test
+        void theSameHoldsForTheMethodsOwnTransaction() {
+            Card card = new Card();
+            methods.newTransaction(() -> entities.persist(card));
+            Supplier<Card> managed = () -> entities.find(Card.class, card.id);
+            List<Card> returned = new ArrayList<>();
+
+            methods.transactionalPut("versioned", "4712 v0", () -> managed.get().number = "4712");
+            methods.transactionalPut("plain", "Bea", () -> managed.get().holder.rename("Bea"));
+            methods.transactionalPut("entity", returned, () -> {
+                returned.add(managed.get());
+                managed.get().number = "4713";
+            });
+
+            assertThat(Stream.of("versioned", "plain", "entity").map(key -> methods.get(key, () -> "miss")))
+                    .map(Object::toString)
+                    .containsExactly("miss", "Bea", "[4713 v2]");
+        }
+
+        @Test
         void aMaskedDtoIsNotPublished() {
             assertThat(cachedAfter((key, card) ->
                             ((String[]) methods.put(key, new String[] {card.number}, NOTHING))[0] = "****"))
@@ -319,6 +368,21 @@ class ReturnedValuesTest {
                         card.number = "****";
                     }))
                     .isEqualTo("4711 v0");
+        }
+
+        @Test
+        void aReadOnlyTransactionCachesALoadWhoseAssociationItLoadsLater() {
+            Card saved = new Card();
+            methods.newTransaction(() -> entities.persist(saved));
+
+            methods.readOnly(() -> {
+                entities.createNativeQuery("update CardHolder set name = name").executeUpdate();
+                Card card = entities.find(Card.class, saved.id);
+                methods.get("read-only", () -> card);
+                Hibernate.initialize(card.tags);
+            });
+
+            assertThat(methods.get("read-only", () -> "miss")).hasToString("4711 v0");
         }
 
         @Test

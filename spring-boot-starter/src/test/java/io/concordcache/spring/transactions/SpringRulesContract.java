@@ -244,6 +244,28 @@ abstract class SpringRulesContract extends ReactiveRulesContract {
     }
 
     @Test
+    public void aReadOnlyTransactionThatHasWrittenSharesItsLoadsAtItsCommit() {
+        JdbcTemplate jdbc = new JdbcTemplate(database);
+        jdbc.execute("create table if not exists visit (id int)");
+        Supplier<Object> write = () -> "rows: " + jdbc.update("insert into visit values (1)");
+        String committed = newKey();
+        String rolledBack = newKey();
+        String around = newKey();
+
+        spring.readOnly(() -> methods.get(committed, write));
+        methods.get(around, () -> {
+            spring.readOnly(() -> {
+                methods.getOnce(rolledBack, write);
+                methods.setRollbackOnly();
+            });
+            return "uncommitted";
+        });
+
+        assertThat(Stream.of(committed, rolledBack, around).map(key -> methods.get(key, () -> "miss")))
+                .containsExactly("rows: 1", "miss", "miss");
+    }
+
+    @Test
     public void theEvictionsOfOneAnnotationTakeEffectTogether() {
         String key = newKey();
         spring.page(key, () -> read(key, "old"));

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.compat.jdbc;
 
 import io.concordcache.raft.jdbc.DriverConnections;
+import io.concordcache.raft.jdbc.SilentRollbacks;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -82,6 +83,7 @@ public final class ConnectionProxy implements InvocationHandler {
             }
             case "rollback" -> {
                 if (arguments != null) { // the changes before the savepoint remain, and a superset is safe
+                    SilentRollbacks.record();
                     return DriverProxies.forward(target, method, arguments);
                 }
                 advice.rollback(DriverProxies.call(target, method, null));

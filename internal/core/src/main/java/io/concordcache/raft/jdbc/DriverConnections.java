@@ -1,6 +1,7 @@
 package io.concordcache.raft.jdbc;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -71,6 +72,33 @@ public final class DriverConnections {
     /** Returns whether PostgreSQL's own driver reports that no transaction is open. Sends nothing, and never throws. */
     public static boolean isIdle(Connection connection) {
         return "IDLE".equals(transactionState(connection));
+    }
+
+    /**
+     * Returns false if the connection is known to have no uncommitted writes. PostgreSQL and MySQL refuse them on a read-only connection, and H2
+     * can be asked. Other drivers may take the flag as a hint. Runs no statement, and never throws.
+     */
+    public static boolean mayHaveWritten(Connection connection) {
+        Connection driver = of(connection);
+        Class<?> type = driver.getClass();
+        try {
+            if (driver.getAutoCommit()) {
+                return false;
+            } else if (type.getName().startsWith("org.postgresql.")) {
+                return !driver.isReadOnly();
+            } else if (type.getName().startsWith("com.mysql.cj.")) {
+                // Without this argument, the driver asks the server.
+                return !(boolean) type.getMethod("isReadOnly", boolean.class).invoke(driver, false);
+            } else if (type.getName().startsWith("org.h2.")) {
+                Method session = type.getMethod("getSession");
+                return (boolean) session.getReturnType()
+                        .getMethod("hasPendingTransaction")
+                        .invoke(session.invoke(driver));
+            }
+            return true;
+        } catch (SQLException | ReflectiveOperationException | RuntimeException e) {
+            return true;
+        }
     }
 
     /** Returns a thread-safe map that compares connections by identity, and does not keep them from being collected. */

@@ -14,6 +14,31 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class CommitFailuresTest {
+    /** Has the name and the getter of R2DBC's exception. Its drivers use subclasses. */
+    @SuppressWarnings("serial")
+    public static class R2dbcNonTransientResourceException extends RuntimeException {
+        private final String state;
+
+        R2dbcNonTransientResourceException(String state) {
+            this.state = state;
+        }
+
+        public String getSqlState() {
+            return state;
+        }
+    }
+
+    @Test
+    @SuppressWarnings("serial")
+    void onlyAMissingAnswerOfR2dbcLeavesTheOutcomeUnknown() {
+        for (String state : new String[] {"08006", "57P01", null}) {
+            Throwable lost = new IllegalStateException(new R2dbcNonTransientResourceException(state) {});
+            assertThat(CommitFailures.isOutcomeUnknown(lost)).as(state).isTrue();
+        }
+        assertThat(List.of("08001", "22001", "P0001"))
+                .noneMatch(state -> CommitFailures.isOutcomeUnknown(new R2dbcNonTransientResourceException(state)));
+    }
+
     @Test
     void aMissingAnswerLeavesTheOutcomeUnknown() {
         assertThat(List.of(
