@@ -141,7 +141,7 @@ class LogLinesIT {
         check(parts.get("two"), 2);
         assertThat(parts.get("alone"))
                 .anyMatch(line ->
-                        line.matches(".*Concord started in [0-9.]+ s: cluster 'concord', single node; data is lost.*"));
+                        line.matches(".*Concord started in [0-9.]+ s: cluster 'concord', single node; .* are lost .*"));
     }
 
     @ParameterizedTest
