@@ -351,7 +351,8 @@ public final class CacheTransaction {
                             dropCopies();
                             flushActions.forEach(Runnable::run);
                             flushActions.clear();
-                        }));
+                        }),
+                        completed);
     }
 
     private void forChangesIn(CacheTarget target, Consumer<CacheChanges> step) {

@@ -1,5 +1,6 @@
 package io.concordcache.transactions;
 
+import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 
 /** The JPA persistence contexts of the calling thread, as far as an adapter can see them. */
@@ -22,9 +23,10 @@ public interface PersistenceContexts {
      * Reports each later flush that itself changes an entity, as by a new version or timestamp. Never throws.
      *
      * @param isNeeded is asked before each flush, because watching it takes time
+     * @param end when to stop, because a context can outlive many transactions
      * @return false if there is no context that can be watched
      */
-    default boolean watchFlushes(BooleanSupplier isNeeded, Runnable onChange) {
+    default boolean watchFlushes(BooleanSupplier isNeeded, Runnable onChange, Future<?> end) {
         return false;
     }
 }

@@ -9,6 +9,7 @@ import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.metamodel.EntityType;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.hibernate.Session;
@@ -46,7 +47,7 @@ final class BoundEntityManagers implements PersistenceContexts {
     }
 
     @Override
-    public boolean watchFlushes(BooleanSupplier isNeeded, Runnable onChange) {
+    public boolean watchFlushes(BooleanSupplier isNeeded, Runnable onChange, Future<?> end) {
         boolean isWatched = false;
         for (Object resource :
                 TransactionSynchronizationManager.getResourceMap().values()) {
@@ -54,7 +55,7 @@ final class BoundEntityManagers implements PersistenceContexts {
                 isWatched |= SpringCheck.HAS_HIBERNATE
                         && resource instanceof EntityManagerHolder holder
                         && holder.getEntityManager().isOpen()
-                        && FlushWatcher.watch(holder.getEntityManager(), isNeeded, onChange);
+                        && FlushWatcher.watch(holder.getEntityManager(), isNeeded, onChange, end);
             } catch (RuntimeException | LinkageError e) {
                 LoggerFactory.getLogger(getClass()).debug("An entity manager could not be watched", e);
             }

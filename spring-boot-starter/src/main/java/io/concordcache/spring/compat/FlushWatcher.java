@@ -1,10 +1,13 @@
 package io.concordcache.spring.compat;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import jakarta.persistence.EntityManager;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import org.hibernate.FlushMode;
 import org.hibernate.LockMode;
@@ -17,9 +20,20 @@ import org.slf4j.LoggerFactory;
 /** Compares the entities of a session before and after each flush. Loaded only with Hibernate. Confined to the session's thread. */
 @SuppressWarnings("serial") // a session does not serialize its listeners
 public final class FlushWatcher implements SessionEventListener {
+    private record Subscriber(BooleanSupplier isNeeded, Runnable onChange, Future<?> end) {}
+
+    /** Each session has one, because its listeners cannot be removed. */
+    private static final Cache<SessionImplementor, FlushWatcher> WATCHERS = Caffeine.newBuilder()
+            .weakKeys()
+            .weakValues()
+            .executor(Runnable::run)
+            .build();
+
     private final SessionImplementor session;
-    private final BooleanSupplier isNeeded;
-    private final Runnable onChange;
+    private final List<Subscriber> subscribers = new ArrayList<>();
+
+    /** Those that needed to know of the running flush when it began. */
+    private List<Subscriber> waiting = List.of();
 
     /** For each entity, tests whether the running flush has changed it. */
     private final List<BooleanSupplier> changes = new ArrayList<>();
@@ -27,16 +41,19 @@ public final class FlushWatcher implements SessionEventListener {
     /** A lifecycle callback may run a query, which flushes again. */
     private int depth;
 
-    private FlushWatcher(SessionImplementor session, BooleanSupplier isNeeded, Runnable onChange) {
+    private FlushWatcher(SessionImplementor session) {
         this.session = session;
-        this.isNeeded = isNeeded;
-        this.onChange = onChange;
     }
 
     /** See {@link io.concordcache.transactions.PersistenceContexts#watchFlushes}. Returns false for another JPA provider. */
-    public static boolean watch(EntityManager manager, BooleanSupplier isNeeded, Runnable onChange) {
+    public static boolean watch(EntityManager manager, BooleanSupplier isNeeded, Runnable onChange, Future<?> end) {
         if (manager.getDelegate() instanceof SessionImplementor session) {
-            session.addEventListeners(new FlushWatcher(session, isNeeded, onChange));
+            FlushWatcher watcher = WATCHERS.get(session, _ -> {
+                FlushWatcher created = new FlushWatcher(session);
+                session.addEventListeners(created);
+                return created;
+            });
+            watcher.subscribers.add(new Subscriber(isNeeded, onChange, end));
             return true;
         }
         return false;
@@ -44,8 +61,14 @@ public final class FlushWatcher implements SessionEventListener {
 
     @Override
     public void flushStart() {
-        if (depth++ == 0 && isNeeded.getAsBoolean()) {
-            reportIf(this::recordEntities);
+        if (depth++ == 0) {
+            subscribers.removeIf(each -> each.end.isDone());
+            waiting = subscribers.stream()
+                    .filter(each -> each.isNeeded.getAsBoolean())
+                    .toList();
+            if (!waiting.isEmpty()) {
+                reportIf(this::recordEntities);
+            }
         }
     }
 
@@ -95,6 +118,6 @@ public final class FlushWatcher implements SessionEventListener {
         } catch (RuntimeException | LinkageError e) {
             LoggerFactory.getLogger(FlushWatcher.class).debug("The entities of a flush could not be inspected", e);
         }
-        onChange.run();
+        waiting.forEach(each -> each.onChange.run());
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.member.StoreRole;
 import io.concordcache.spring.Boot;
+import io.concordcache.spring.compat.FlushWatcher;
 import io.concordcache.transactions.StoreFixture;
 import jakarta.persistence.CascadeType;
 import jakarta.persistence.ElementCollection;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -324,6 +326,18 @@ class ReturnedValuesTest {
                     .isEqualTo("4712 v1");
             assertThat(cachedAfter((key, card) -> methods.put(key, "Bea", () -> card.holder.rename("Bea"))))
                     .isEqualTo("Bea");
+        }
+
+        /** With open-in-view, one session can serve thousands of transactions. */
+        @Test
+        void aFlushAsksNoTransactionThatHasEnded() {
+            List<String> asked = new ArrayList<>();
+            methods.newTransaction(() -> {
+                FlushWatcher.watch(entities, () -> asked.add("ended"), () -> {}, CompletableFuture.completedFuture(1));
+                FlushWatcher.watch(entities, () -> asked.add("open"), () -> {}, new CompletableFuture<>());
+                entities.flush();
+            });
+            assertThat(asked).containsOnly("open");
         }
 
         @Test
