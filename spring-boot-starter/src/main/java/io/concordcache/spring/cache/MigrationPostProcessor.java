@@ -85,7 +85,8 @@ public final class MigrationPostProcessor
         if (histories.isEmpty()
                 && managers.stream().anyMatch(MigrationPostProcessor::outlivesInstance)
                 && hasSpringCaches()) { // a separate job may run the tool
-            beans.getBeanProvider(DataSource.class).ifUnique(source -> histories.add(MigrationHistory.in(source)));
+            histories.add(MigrationHistory.in(
+                    () -> beans.getBeanProvider(DataSource.class).getIfUnique()));
         }
         if (!managers.isEmpty()) {
             histories.forEach(this::discardIfMigrated);

@@ -79,9 +79,9 @@ public final class MigrationHistory {
         return history;
     }
 
-    /** Returns the history that the tools keep in a database by default. */
-    public static MigrationHistory in(DataSource database) {
-        return new MigrationHistory(() -> database, () -> List.of(FLYWAY, LIQUIBASE), false);
+    /** Returns the history that the tools keep in a database by default. The supplier may fail, or return null. */
+    public static MigrationHistory in(Supplier<@Nullable Object> dataSource) {
+        return new MigrationHistory(dataSource, () -> List.of(FLYWAY, LIQUIBASE), false);
     }
 
     public static boolean isTool(Object bean) {
