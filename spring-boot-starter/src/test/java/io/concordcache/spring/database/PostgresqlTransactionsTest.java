@@ -357,6 +357,21 @@ class PostgresqlTransactionsTest {
     }
 
     @Test
+    void aReadOnlyTransactionMayHaveWrittenIfTheDriverIgnoresTheFlag() {
+        try (HikariDataSource ignoring = Bank.pool(url + "&readOnlyMode=ignore")) {
+            Bank.withJpa(ignoring).run(context -> {
+                Bank bank = new Bank(context);
+                assertThatThrownBy(() -> bank.read(() -> {
+                            bank.balances.get(1, () -> bank.update(1, 70));
+                            throw new IllegalStateException("rolls back");
+                        }))
+                        .hasMessage("rolls back");
+                assertThat(bank.balances.get(1, () -> bank.select(1))).isEqualTo(100);
+            });
+        }
+    }
+
+    @Test
     void aTransactionSeesItsOwnJdbcTemplateUpdate() {
         Bank.withSecondLevelCache(pool)
                 .withPropertyValues(

@@ -85,7 +85,8 @@ public final class DriverConnections {
             if (driver.getAutoCommit()) {
                 return false;
             } else if (type.getName().startsWith("org.postgresql.")) {
-                return !driver.isReadOnly();
+                // Unlike isReadOnly, this respects the option readOnlyMode=ignore.
+                return !(boolean) type.getMethod("hintReadOnly").invoke(driver);
             } else if (type.getName().startsWith("com.mysql.cj.")) {
                 // Without this argument, the driver asks the server.
                 return !(boolean) type.getMethod("isReadOnly", boolean.class).invoke(driver, false);
