@@ -59,6 +59,7 @@ class LoadedStateTest extends FamilyFixture {
     void anEditUndoesAnOutsideMoveThatWasEvictedByKey() {
         openWithChildren(Parent.class, Child.class);
         assertReads(Parent.class, "[1, 2]", "[]");
+        factory.getCache().evictEntityData(Child.class, 1L); // the edit of a hit would be refused
         write(session -> {
             Child child = session.find(Child.class, 1L);
             sql("update Child set parent_id = 2 where id = 1");

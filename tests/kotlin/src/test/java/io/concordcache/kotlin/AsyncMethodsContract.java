@@ -129,11 +129,11 @@ abstract class AsyncMethodsContract {
                 String key = newKey();
                 UnaryOperator<String> read =
                         row -> caller.await(readLike(style).call(application, READ, key, () -> Mono.just(row)));
-                read.apply("old");
+                var _ = read.apply("old");
                 PendingBody body = new PendingBody();
                 CompletableFuture<String> pending = caller.start(style.call(application, change, key, body));
                 Caller.result(body.started);
-                read.apply("old");
+                var _ = read.apply("old");
                 assertThat(read.apply("new")).as("during %s", change).isEqualTo("new");
 
                 if (fails) {
