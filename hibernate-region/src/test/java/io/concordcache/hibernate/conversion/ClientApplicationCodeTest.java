@@ -3,7 +3,7 @@ package io.concordcache.hibernate.conversion;
 import io.concordcache.hibernate.Deployment;
 import org.junit.jupiter.api.Tag;
 
-@Tag("slow")
+@Tag("long")
 class ClientApplicationCodeTest extends ApplicationCodeContract {
     @Override
     Deployment.Layout layout() {

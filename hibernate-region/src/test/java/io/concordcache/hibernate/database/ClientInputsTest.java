@@ -2,7 +2,7 @@ package io.concordcache.hibernate.database;
 
 import org.junit.jupiter.api.Tag;
 
-@Tag("slow")
+@Tag("long")
 @Tag("one-version")
 class ClientInputsTest extends H2InputsTest {
     @Override

@@ -3,7 +3,7 @@ package io.concordcache.hibernate.database;
 import io.concordcache.hibernate.stress.Database;
 import org.junit.jupiter.api.Tag;
 
-@Tag("slow")
+@Tag("long")
 class ClientViewTest extends ViewContract {
     @Override
     Database database() {

@@ -4,7 +4,7 @@ import io.concordcache.hibernate.Deployment;
 import io.concordcache.hibernate.WithoutReadTimeout;
 import org.junit.jupiter.api.Tag;
 
-@Tag("slow")
+@Tag("long")
 @Tag("one-version")
 @WithoutReadTimeout
 class ClientLostFieldsTest extends LostFieldsTest {

@@ -6,8 +6,10 @@ import java.net.URI;
 import javax.cache.CacheManager;
 import javax.cache.spi.CachingProvider;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 
 /** The contract on a client of three shards, with all caches partitioned. */
+@Tag("long")
 class PartitionedAnnotationsTest extends ConcordAnnotationsContract {
     private ShardedCluster cluster;
 
