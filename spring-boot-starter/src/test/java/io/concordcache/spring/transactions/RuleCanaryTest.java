@@ -33,7 +33,7 @@ class RuleCanaryTest {
 
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource(delimiter = '|', textBlock = """
-            aLoadIsPrivateUntilTheCommit | CacheTransaction | mode == Mode.READ_ONLY | true
+            aLoadIsPrivateUntilTheCommit | CacheTransaction | return state != State.COMMITTED && | return false &&
             aPrivateLoadIsNotServedAfterAnothersCommit | CacheChanges | loaded.isCurrent.getAsBoolean() | true
             aCommitWithoutAnAnswerLeavesTheKeyLocked | CacheTransaction | changes.abandon(); | changes.release(false);
             aPrivateLoadExpires | CacheChanges | ageMillis() <= ttlMillis / 4 | true
