@@ -20,6 +20,7 @@ final class JtaTransactions implements Transactions {
     /** The server's registry, for a first transaction on a thread that cannot look it up. */
     private static volatile @Nullable TransactionSynchronizationRegistry foundAtDeployment;
 
+    private final TransactionAges ages = new TransactionAges();
     private volatile @Nullable TransactionSynchronizationRegistry found;
 
     JtaTransactions(@Nullable TransactionSynchronizationRegistry found) {
@@ -75,7 +76,7 @@ final class JtaTransactions implements Transactions {
     @Override
     public Duration age() {
         Object key = current();
-        Duration exact = key == null ? null : NarayanaTransactions.age(key);
+        Duration exact = key == null ? null : ages.of(key);
         return exact == null ? Transactions.super.age() : exact;
     }
 
