@@ -13,6 +13,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
@@ -77,6 +78,21 @@ class TooLargeTest {
         assertThat(selects(a, () -> assertThat(name(1)).startsWith("yyy"))).isEqualTo(1);
         assertThat(selects(a, () -> assertThat(name(1)).startsWith("yyy"))).isEqualTo(1);
         assertThat(warnings).singleElement().asString().contains(Item.class.getName(), "1024", "limits.value");
+    }
+
+    @Test
+    void theLengthOfItsSqlDoesNotKeepAQueryOutOfTheCache() {
+        a.inTransaction(session -> session.persist(new Item(1, LONG + "1")));
+        Function<String, List<Long>> ids = name -> a.fromSession(
+                session -> session.createSelectionQuery("select id from Item where name = '" + name + "'", Long.class)
+                        .setCacheable(true)
+                        .list());
+        assertThat(ids.apply(LONG + "1")).containsExactly(1L);
+        assertThat(ids.apply(LONG + "2")).isEmpty();
+        assertThat(selects(a, () -> assertThat(ids.apply(LONG + "1")).containsExactly(1L)))
+                .isZero();
+        assertThat(selects(a, () -> assertThat(ids.apply(LONG + "2")).isEmpty()))
+                .isZero();
     }
 
     /** A key that is too large cannot be locked, but the transaction must still commit. */

@@ -2,13 +2,17 @@ package io.concordcache.hibernate.codec;
 
 import io.concordcache.hibernate.compat.query.QueryInput;
 import io.concordcache.hibernate.mapping.Role;
+import io.concordcache.hibernate.sql.TextCache;
 import io.concordcache.raft.core.value.Bytes;
 import io.concordcache.raft.marshal.EncodingWriter;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.Marshaller;
+import io.concordcache.raft.marshal.StringCodec;
 import io.concordcache.raft.marshal.copy.OmittedFields;
 import java.io.Serializable;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +40,7 @@ public final class KeyCodec {
     private final Supplier<Marshaller> marshaller;
     private final RoundTripCheck roundTrips;
     private final Map<String, byte[]> roles = new ConcurrentHashMap<>();
+    private final TextCache<byte[]> digests = new TextCache<>(_ -> 1);
 
     public KeyCodec(Supplier<Marshaller> marshaller, RoundTripCheck roundTrips) {
         this.marshaller = marshaller;
@@ -134,12 +139,12 @@ public final class KeyCodec {
      * converts parameters and columns with them. Up to release 0.7, such keys began with 'Q' and had other parts.
      */
     public @Nullable Bytes ofQuery(QueryInput query, String namespace, SharedSessionContractImplementor session) {
-        EncodingWriter out = new EncodingWriter(query.sql().length() + 96);
+        EncodingWriter out = new EncodingWriter(128);
         out.writeByte('S');
         TimeZone zone = session.getJdbcTimeZone();
         writeElement(out, namespace);
         writeElement(out, session.getTenantIdentifier());
-        writeElement(out, query.sql());
+        out.writeRaw(digestOf(query.sql()));
         writeElement(out, query.hints());
         writeElement(out, zone == null ? null : zone.getID());
         writeElement(out, TimeZone.getDefault().getID());
@@ -148,6 +153,20 @@ public final class KeyCodec {
         }
         out.writeLong(query.layout());
         return new ParameterCodec(out, marshaller.get()).write(query.parameters()) ? Bytes.wrap(out.toBytes()) : null;
+    }
+
+    /** The text would make up most of a key, which each lookup hashes and compares, and which a cluster sends with each request and invalidation. */
+    private byte[] digestOf(String sql) {
+        byte[] known = digests.get(sql);
+        if (known == null) {
+            try {
+                known = MessageDigest.getInstance("SHA-256").digest(StringCodec.encode(sql));
+            } catch (NoSuchAlgorithmException e) {
+                throw new IllegalStateException("each JVM has SHA-256", e);
+            }
+            digests.put(sql, known);
+        }
+        return known;
     }
 
     private Bytes encode(char kind, String role, @Nullable String tenant, @Nullable Object parts) {

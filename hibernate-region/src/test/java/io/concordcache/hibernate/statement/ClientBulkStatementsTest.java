@@ -3,7 +3,7 @@ package io.concordcache.hibernate.statement;
 import io.concordcache.hibernate.Deployment;
 import org.junit.jupiter.api.Tag;
 
-@Tag("long")
+@Tag("slow")
 class ClientBulkStatementsTest extends BulkStatementsTest {
     @Override
     Deployment.Layout layout() {
