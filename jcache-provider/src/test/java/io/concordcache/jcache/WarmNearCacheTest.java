@@ -282,7 +282,6 @@ class WarmNearCacheTest {
     }
 
     @Test
-    @Tag("long")
     void aSecondPassOverThirtyThousandEntriesIsLocal() {
         Client client = clients.get(2);
         client.warm(1);

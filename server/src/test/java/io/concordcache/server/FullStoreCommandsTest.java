@@ -62,7 +62,6 @@ class FullStoreCommandsTest {
     }
 
     @Test
-    @Tag("long")
     void againstThreeServers() throws IOException {
         check(StoreRole.MEMBER);
     }

@@ -66,16 +66,9 @@ class TckReportIT {
         assertOnlyExpectedExclusions("surefire");
     }
 
-    @Test
-    @Tag("slow")
-    void theRunOnAClientIsComplete() throws IOException {
-        assertAllRanAndPassed("client");
-        assertOnlyExpectedExclusions("client");
-    }
-
     @ParameterizedTest
-    @ValueSource(strings = {"member", "shards"})
-    @Tag("long")
+    @ValueSource(strings = {"client", "member", "shards"})
+    @Tag("slow")
     void theRunOnAClusterIsComplete(String run) throws IOException {
         assertAllRanAndPassed(run);
         assertOnlyExpectedExclusions(run);
@@ -98,7 +91,7 @@ class TckReportIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void everyShardStoredEntries() {
         assertThat(read(REPORTS.resolve(TckShards.REPORT)).lines())
                 .hasSize(3)

@@ -71,7 +71,6 @@ class EmbeddedFloodIT {
     }
 
     @Test
-    @Tag("long")
     void theCountIsWithinFifteenPercentOfTheHeap() throws Exception {
         List<String> ratios = run(
                         Measuring.class,

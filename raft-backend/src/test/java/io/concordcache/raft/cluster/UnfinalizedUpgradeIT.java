@@ -142,7 +142,6 @@ class UnfinalizedUpgradeIT {
     }
 
     @Test
-    @Tag("long")
     void aStoppedClusterRisesByItselfEvenWithoutOneMember() {
         Child.killAll(servers);
 

@@ -42,7 +42,6 @@ class MembershipIT extends ClusterFixture {
     }
 
     @Test
-    @Tag("long")
     void afterAFullStopAnyQuorumOfDisksHasTheData() throws IOException {
         ServerCluster cluster = bootstrap("a b c", DISK, THREE_VOTERS);
 
@@ -54,7 +53,6 @@ class MembershipIT extends ClusterFixture {
     }
 
     @Test
-    @Tag("long")
     void aReplicaThatWasRemovedWhilePausedRejoins() {
         ServerCluster cluster = bootstrap("a b c", DISK, SHORT_AWAY);
         ServerProcess a = cluster.get("a");
@@ -118,7 +116,6 @@ class MembershipIT extends ClusterFixture {
     }
 
     @Test
-    @Tag("long")
     void recoverySentToAReplicaRestoresAllVoters() throws IOException {
         assertRecoveryRestoresAllVoters(1);
     }
@@ -154,7 +151,6 @@ class MembershipIT extends ClusterFixture {
     }
 
     @Test
-    @Tag("long")
     void aLostMemberOfAFixedListMustNotReturnWithItsDisk() throws IOException {
         ServerCluster cluster = bootstrap("a b c", DISK, "");
         ServerProcess a = cluster.get("a");
@@ -174,7 +170,6 @@ class MembershipIT extends ClusterFixture {
 
     @Test
     @Covers("a member with an empty directory does not join")
-    @Tag("long")
     void aReplacementWaitsUntilTheOldInstanceIsGone() {
         ServerCluster cluster = bootstrap("a b c", DISK, "");
         ServerProcess c = cluster.get("c");
@@ -262,7 +257,6 @@ class MembershipIT extends ClusterFixture {
 
     @ParameterizedTest(name = "an interrupted first start of [{0}]")
     @ValueSource(strings = {"a", "a b c"})
-    @Tag("long")
     void aFirstStartThatWasKilledIsCompletedByTheNext(String names) {
         ServerCluster cluster = define(names, DISK, "");
         cluster.seeds().forEach(ServerProcess::start);

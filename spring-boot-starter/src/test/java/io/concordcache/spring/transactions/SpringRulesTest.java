@@ -99,7 +99,6 @@ class SpringRulesTest {
     }
 
     @Nested
-    @Tag("long")
     class OnAMember extends SpringRulesContract {
         OnAMember() {
             super(StoreRole.MEMBER);
@@ -114,7 +113,6 @@ class SpringRulesTest {
     }
 
     @Nested
-    @Tag("long")
     class OnShards extends SpringRulesContract {
         OnShards() {
             super(StoreRole.PARTITIONED);

@@ -35,6 +35,9 @@ final class HitReporter {
     /** A miss usually leads to a write and an eviction, so the hits before it are more urgent. */
     private static final long DELAY_AFTER_MISS_MILLIS = 10;
 
+    /** A busy client has about this many misses within that delay. With fewer, a report would cost about as much as the misses. */
+    private static final int URGENT_MISSES = 16;
+
     /** The maximum size of the keys in one report; further hits are sampled. */
     private static final int MAX_BYTES = 32 << 10;
 
@@ -52,6 +55,7 @@ final class HitReporter {
     private final AtomicBoolean scheduledSoon = new AtomicBoolean();
     private final AtomicBoolean awaitsRenewal = new AtomicBoolean();
     private final AtomicBoolean wasRenewed = new AtomicBoolean();
+    private final AtomicInteger misses = new AtomicInteger();
     private final Runnable report = this::report;
     private final Runnable reportUnlessRenewed = this::reportUnlessRenewed;
 
@@ -100,7 +104,7 @@ final class HitReporter {
 
         /** Notes that a read found no entry in the cluster. */
         void miss() {
-            if (scheduled.get() || awaitsRenewal.get()) {
+            if ((scheduled.get() || awaitsRenewal.get()) && misses.incrementAndGet() >= URGENT_MISSES) {
                 schedule(scheduledSoon, report, DELAY_AFTER_MISS_MILLIS);
             }
         }
@@ -158,6 +162,7 @@ final class HitReporter {
 
     /** Takes all recorded hits, and returns them in their order, or a uniform sample if they are too many. */
     private synchronized Map<Long, List<Bytes>> drain() {
+        misses.set(0);
         Map<Long, List<Bytes>> keys = new HashMap<>();
         for (Recorder recorder : recorders) {
             var _ = recorder.keys.drain(

@@ -142,11 +142,15 @@ public final class CircuitBreaker implements AutoCloseable {
             throws InterruptedException, ExecutionException, TimeoutException {
         long deadline = System.nanoTime() + timeoutNanos;
         for (long left = timeoutNanos; left > POLL_NANOS; left = deadline - System.nanoTime()) {
+            long unused = ReadDeadline.limit(answer, POLL_NANOS);
             try {
-                return answer.get(ReadDeadline.limit(answer, POLL_NANOS), TimeUnit.NANOSECONDS);
-            } catch (TimeoutException e) {
-                meanwhile.run();
+                if (unused > 0 || answer.isDone()) { // a timeout would record the caller's deep stack
+                    return answer.get(unused, TimeUnit.NANOSECONDS);
+                }
+            } catch (TimeoutException _) {
+                // The action decides whether to go on.
             }
+            meanwhile.run();
         }
         return answer.get(ReadDeadline.limit(answer, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
     }
