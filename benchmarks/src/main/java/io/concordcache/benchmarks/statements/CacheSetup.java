@@ -48,17 +48,14 @@ public enum CacheSetup {
         return this == TWO_CLIENTS || this == AUTOMATIC_CLIENTS ? 2 : 1;
     }
 
-    /** Returns the settings of an instance, and asks for the address of a server if it is a client. */
-    Map<String, Object> settings(Collection<String> regions, Supplier<String> server) {
+    /** Returns the settings of an instance, and asks for its URI if it is a client. */
+    Map<String, Object> settings(Collection<String> regions, Supplier<String> clientUri) {
         return switch (this) {
             case NONE -> Map.of("hibernate.cache.use_second_level_cache", "false");
             case SINGLE_NODE, AUTOMATIC -> concord(Map.of());
             case CLIENT, TWO_CLIENTS, AUTOMATIC_CLIENTS ->
                 concord(Map.of(
-                        "hibernate.cache.concord.uri",
-                        "concord://" + server.get(),
-                        "hibernate.cache.concord.read-timeout",
-                        "off"));
+                        "hibernate.cache.concord.uri", clientUri.get(), "hibernate.cache.concord.read-timeout", "off"));
             case EHCACHE, EHCACHE_AUTO_EVICT, EHCACHE_MANUAL ->
                 Map.of(
                         FACTORY,

@@ -51,22 +51,22 @@ public final class Deployment<R> implements AutoCloseable {
 
     private void addInstance(Model<R> model, CacheSetup cache) {
         Map<String, Object> settings =
-                new HashMap<>(cache.settings(model.regions().values(), this::serverAddress));
+                new HashMap<>(cache.settings(model.regions().values(), this::clientUri));
         settings.put("jakarta.persistence.nonJtaDataSource", database.dataSource());
         SessionFactory factory = model.open(cache.caching(), settings);
         factories.add(factory);
         instances.add(model.start(factory, cache.caching()));
     }
 
-    /** Starts the server on the first call. */
-    private String serverAddress() {
+    /** Starts the server on the first call. Each instance gets another URI, because the users of one URI in a JVM share a client. */
+    private String clientUri() {
         if (server == null) {
             address = freeAddress();
             URI member = URI.create("concord:local?durability=memory&members=" + address + "&member=" + address);
             server = Caching.getCachingProvider("io.concordcache.jcache.ConcordCachingProvider")
                     .getCacheManager(member, null);
         }
-        return address;
+        return "concord://" + address + "?operation-timeout=" + (30 + factories.size()) + "s";
     }
 
     /** Returns the host and port of a loopback socket that is not in use. */
