@@ -68,6 +68,7 @@ public final class DatabaseCheck implements AutoCloseable {
     private final HeldEverything held;
     private final EarlySwitches earlySwitches;
     private final CacheClaim claim;
+    private final SeparateCaches separate;
     private final Thread thread = DaemonThreads.newThread("concord-hibernate-check", this::run);
     private final AtomicLong schemaSignal = new AtomicLong();
     private final AtomicBoolean hasSwitched = new AtomicBoolean();
@@ -98,6 +99,8 @@ public final class DatabaseCheck implements AutoCloseable {
         held = new HeldEverything(context.store(), cache);
         earlySwitches = new EarlySwitches(probe.visibility());
         claim = new CacheClaim(context, primaries, isShared);
+        separate = new SeparateCaches(
+                context, () -> peers instanceof Peers others ? others.storeId() : null, this::onSeparateCache);
         watchesSwitches = context.settings().database().isEmpty()
                 && context.settings().visibility().rowLevelSecurity() == DatabaseSettings.Handling.RESPECT
                 && !CacheMapping.hasTenants(context.sessionFactory());
@@ -108,6 +111,7 @@ public final class DatabaseCheck implements AutoCloseable {
         context.rewrites().setListener(this::onRewrite);
         thread.start();
         awaitResult();
+        separate.awaitNotice();
     }
 
     /** Waits a bounded time for the work that is due, unless the database or the store is unavailable. */
@@ -151,7 +155,7 @@ public final class DatabaseCheck implements AutoCloseable {
         if (baseline == null) {
             return new Watched(connection, urlOf(connection), false);
         }
-        PrimaryTracker.Origin origin = primaries.originOf(connection, baseline);
+        PrimaryTracker.Origin origin = primaries.originOf(connection, baseline, separate);
         return origin == PrimaryTracker.Origin.FOREIGN && !probe.sources().hasSeveralPools()
                 ? null
                 : new Watched(connection, null, origin == PrimaryTracker.Origin.PRIMARY);
@@ -311,6 +315,11 @@ public final class DatabaseCheck implements AutoCloseable {
         demand(Demand.CLEAR, Demand.REPORT_CHANGE, Demand.COMPARE);
     }
 
+    private void onSeparateCache() {
+        cache.onForeignChange();
+        demand(Demand.CLEAR, Demand.REPORT_CHANGE);
+    }
+
     private void run() {
         try {
             while (!isClosed) {
@@ -361,6 +370,9 @@ public final class DatabaseCheck implements AutoCloseable {
         schedule.onComparison(baseline.readAtNanos(), baseline.readAtNanos());
         String identity = probe.identity();
         isPolled = baseline.reader() != null && identity != null && hasSpareConnections();
+        if (isPolled) {
+            borrow(connection -> separate.begin(baseline, connection));
+        }
         if (isShared && identity != null) {
             peers = new Peers(context.store(), context.qualify(REGION), identity, new Peers.Listener() {
                 @Override
@@ -418,7 +430,9 @@ public final class DatabaseCheck implements AutoCloseable {
             FingerprintReader reader = Objects.requireNonNull(baseline.reader());
             borrow(connection -> {
                 long began = LeaseClock.nanos();
-                primaries.onPrimary(reader.primary(connection));
+                String primary = reader.primary(connection);
+                primaries.onPrimary(primary);
+                separate.search(connection, primary);
                 schedule.onAnswer(began);
             });
         }
@@ -493,6 +507,7 @@ public final class DatabaseCheck implements AutoCloseable {
             Fingerprint now = reader == null ? before : reader.read(connection);
             long ended = LeaseClock.nanos();
             primaries.onPrimary(now.primary());
+            separate.search(connection, now.primary());
             boolean isStale = reader == null ? round.contains(Demand.REREAD) : now.outdates(before, tables());
             if (isStale) {
                 round.add(Demand.CLEAR);
@@ -587,6 +602,7 @@ public final class DatabaseCheck implements AutoCloseable {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
+        separate.close();
         held.releaseIf(() -> true);
         Peers others = peers;
         if (others != null) {

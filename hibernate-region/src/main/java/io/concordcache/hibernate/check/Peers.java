@@ -90,6 +90,14 @@ final class Peers implements AutoCloseable {
         return roster != null;
     }
 
+    /** Returns a number that is equal on all instances of a store until it loses its data, or null while that is in doubt. Does not block. */
+    @Nullable
+    Long storeId() {
+        return roster instanceof Roster open && !open.hasGap() && store.store().outage() == null
+                ? open.cacheId()
+                : null;
+    }
+
     private void learnRewrites(List<Presence> others) {
         others.forEach(each -> listener.onRewrite(each.rewritten()));
     }

@@ -93,9 +93,9 @@ final class PrimaryTracker {
     }
 
     /** Must precede the first statement of a borrowed connection. Never throws, and leaves the connection's transaction as it is. */
-    Origin originOf(Connection connection, Baseline baseline) {
+    Origin originOf(Connection connection, Baseline baseline, SeparateCaches separate) {
         Origin known = knownOriginOf(connection);
-        return known != null ? known : findOrigin(connection, baseline);
+        return known != null ? known : findOrigin(connection, baseline, separate);
     }
 
     /** Most pools unwrap directly to the driver's connection, and proving that nothing lies below it costs more than finding it here. */
@@ -107,7 +107,7 @@ final class PrimaryTracker {
         }
     }
 
-    private Origin findOrigin(Connection connection, Baseline baseline) {
+    private Origin findOrigin(Connection connection, Baseline baseline, SeparateCaches separate) {
         Connection driver = DriverConnections.of(connection);
         Origin origin = origins.get(driver);
         if (origin != null) {
@@ -122,7 +122,7 @@ final class PrimaryTracker {
             } else if (!reader.canAskBeforeUse(driver)) {
                 return Origin.OTHER; // it is asked when it is borrowed again
             } else {
-                String primary = reader.primaryBeforeUse(driver);
+                String primary = reader.primaryBeforeUse(driver, separate.lockAtFirstUse(driver));
                 begin(baseline.fingerprint().primary());
                 onPrimary(primary);
                 origin = primary == null ? Origin.OTHER : Origin.PRIMARY;

@@ -98,6 +98,10 @@ final class Roster implements AutoCloseable {
         return key("signal/" + signal.name());
     }
 
+    long cacheId() {
+        return cacheId;
+    }
+
     /** Returns whether signals or this instance's entry may have been lost, so that the roster must be opened again. */
     boolean hasGap() {
         return hasGap;

@@ -160,14 +160,20 @@ public enum FingerprintReader {
 
     /** Returns {@link Fingerprint#primary} on a driver's connection that the application has borrowed. */
     public @Nullable String primaryBeforeUse(Connection driver) throws SQLException {
+        return primaryBeforeUse(driver, null);
+    }
+
+    /** The same, but a primary also evaluates an expression in that select. */
+    public @Nullable String primaryBeforeUse(Connection driver, @Nullable String effect) throws SQLException {
+        String sql = effect == null ? primarySql : "select " + effect + "," + primarySql.substring("select".length());
         boolean wouldBegin = this == POSTGRESQL && !driver.getAutoCommit();
         if (wouldBegin) {
             driver.setAutoCommit(true);
         }
         try (Statement statement = driver.createStatement()) {
             statement.setQueryTimeout(TIMEOUT_SECONDS);
-            try (ResultSet row = statement.executeQuery(primarySql)) {
-                return row.next() ? row.getString(1) : null;
+            try (ResultSet row = statement.executeQuery(sql)) {
+                return row.next() ? row.getString(effect == null ? 1 : 2) : null;
             }
         } finally {
             if (wouldBegin) {
@@ -176,7 +182,8 @@ public enum FingerprintReader {
         }
     }
 
-    private static void query(Connection connection, String sql, Connections.RowHandler handler) throws SQLException {
+    /** Ignores a refusal, which rolls back the connection's transaction. */
+    static void query(Connection connection, String sql, Connections.RowHandler handler) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.setQueryTimeout(TIMEOUT_SECONDS);
             try (ResultSet rows = statement.executeQuery(sql)) {

@@ -75,6 +75,7 @@ public final class RowVisibility {
     private final AtomicBoolean hasSwitched = new AtomicBoolean();
     private volatile boolean isInDoubt;
     private volatile boolean isUnclaimed;
+    private volatile boolean isBesideSeparateCache;
     private volatile boolean isEnabled;
     private volatile @Nullable SearchPath poolPath;
     private volatile @Nullable State state;
@@ -86,7 +87,7 @@ public final class RowVisibility {
 
     /** Returns whether a role may be served and stored; false while one of its tables is unknown. */
     public boolean isShared(Role role) {
-        if (isInDoubt || isUnclaimed || hasSwitched.get()) {
+        if (sharesNothing()) {
             return false;
         }
         State known = state;
@@ -99,6 +100,10 @@ public final class RowVisibility {
                                                 known.inputs.of(role).sources()))));
     }
 
+    private boolean sharesNothing() {
+        return isInDoubt || isUnclaimed || isBesideSeparateCache || hasSwitched.get();
+    }
+
     public boolean isKnownToDiffer(Role role) {
         State known = state;
         return known != null && known.inputs.of(role).sources().stream().anyMatch(known.differing::contains);
@@ -106,7 +111,7 @@ public final class RowVisibility {
 
     /** Returns whether the result of a query may be served and stored. Null stands for any query. */
     public boolean isSharedQuery(@Nullable JdbcOperationQuery query) {
-        if (isInDoubt || isUnclaimed || hasSwitched.get()) {
+        if (sharesNothing()) {
             return false;
         }
         State known = state;
@@ -138,6 +143,11 @@ public final class RowVisibility {
     /** Shares no rows while the entries may belong to another database with the same identity. */
     public void setUnclaimed(boolean isUnclaimed) {
         this.isUnclaimed = isUnclaimed;
+    }
+
+    /** Shares no rows while an instance writes them whose invalidations go to another cache. */
+    public void setBesideSeparateCache(boolean isBesideSeparateCache) {
+        this.isBesideSeparateCache = isBesideSeparateCache;
     }
 
     /** Records that connections switch to another database, schema or role, so that no rows count as shared any more. */

@@ -36,6 +36,9 @@ import org.junit.jupiter.api.TestInstance;
 abstract class BankFixture {
     static final String PREFIX = "hibernate.cache.concord.";
 
+    /** The value of the setting {@code store} that stands for none. */
+    static final String PRIVATE = "private";
+
     final Deque<AutoCloseable> resources = new ArrayDeque<>();
     String url;
     private Deployment deployment;
@@ -121,6 +124,15 @@ abstract class BankFixture {
     }
 
     SessionFactory start(Map<String, ?> own) {
+        return closeLater(new Databases().open(settings(own), Account.class, Branch.class));
+    }
+
+    /** Starts an instance that shares nothing in memory with those of {@link #start}, except a store that the settings name. */
+    SessionFactory startElsewhere(Map<String, ?> own) {
+        return closeLater(new Databases().open(SecondCopyLoader.INSTANCE, settings(own), Account.class, Branch.class));
+    }
+
+    private Map<String, Object> settings(Map<String, ?> own) {
         Map<String, Object> settings = new HashMap<>(Map.of(
                 "hibernate.connection.url",
                 url,
@@ -133,7 +145,8 @@ abstract class BankFixture {
                 PREFIX + "store",
                 deployment.store(started++)));
         settings.putAll(own);
-        return closeLater(new Databases().open(settings, Account.class, Branch.class));
+        settings.remove(PREFIX + "store", PRIVATE);
+        return settings;
     }
 
     HikariDataSource pool(int size) {

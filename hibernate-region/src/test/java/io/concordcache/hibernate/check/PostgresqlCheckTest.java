@@ -9,6 +9,8 @@ import io.concordcache.hibernate.PostgresqlServer;
 import io.concordcache.hibernate.database.Fingerprint;
 import io.concordcache.hibernate.database.FingerprintReader;
 import io.concordcache.hibernate.stress.Database;
+import io.concordcache.raft.node.NodeRegistry;
+import io.concordcache.raft.store.StoreHolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.hibernate.SessionFactory;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +51,105 @@ class PostgresqlCheckTest extends ServerCheckContract {
                 "create table other.Account (id bigint primary key, balance int)",
                 "insert into other.Account values (1, 7)");
         return "select set_config('search_path', 'other', true)";
+    }
+
+    /** Overrides the contract's tag. */
+    @Test
+    @Override
+    void privateCachesPauseWhileTwoInstancesRun() {
+        super.privateCachesPauseWhileTwoInstancesRun();
+    }
+
+    @Test
+    @Tag("long")
+    void anInstanceInAnotherSchemaKeepsItsHits() {
+        createTenant();
+        startElsewhere(Map.of(STORE, PRIVATE));
+        assertHitsAtOnce(start(Map.of(
+                STORE,
+                PRIVATE,
+                "hibernate.connection.url",
+                url + "&currentSchema=other",
+                PREFIX + "row-level-security",
+                "ignore")));
+    }
+
+    @Test
+    @Tag("long")
+    void anInstanceWithTriggersKeepsItsHits() {
+        startElsewhere(Map.of(STORE, PRIVATE));
+
+        awaitHits(
+                start(Map.of(STORE, PRIVATE, PREFIX + "sql-changes", "all", "hibernate.hbm2ddl.auto", "update")), 100);
+    }
+
+    @Test
+    @Tag("long")
+    void eachConnectionHasLocksAndThePollRestoresThem() throws SQLException {
+        HikariDataSource pool = pool(2);
+        SessionFactory instance = start(Map.of(DATA_SOURCE, pool));
+        instance.inTransaction(outer -> {
+            execute(outer, "select 1");
+            execute(instance, "select 1");
+        });
+        assertThat(connectionsWithLocks(url)).isEqualTo(2);
+
+        try (Connection first = pool.getConnection();
+                Connection second = pool.getConnection()) {
+            first.createStatement().execute("discard all");
+            second.createStatement().execute("select pg_advisory_unlock_all()");
+            assertThat(connectionsWithLocks(url)).isZero();
+        }
+        eventually().until(() -> connectionsWithLocks(url) > 0);
+
+        instance.close();
+        assertThat(connectionsWithLocks(url)).isZero();
+    }
+
+    @Test
+    @Tag("long")
+    void noLocksAreTakenBehindAPoolerOrOnAReplica(@TempDir Path directory) throws Exception {
+        PostgresqlServer server = closeLater(new PostgresqlServer(directory));
+        url = server.createDatabase();
+        createTables(url, 100);
+        String pooler = closeLater(server.startPgBouncer()).url(url);
+        String replica = closeLater(server.startReplica()).url(url);
+
+        awaitHits(start(Map.of("hibernate.connection.url", pooler)), 100);
+        balances(start(Map.of(STORE, PRIVATE, "hibernate.connection.url", replica)));
+
+        assertThat(connectionsWithLocks(url)).isZero();
+        assertThat(connectionsWithLocks(replica)).isZero();
+        closeResources();
+    }
+
+    @Test
+    @Tag("long")
+    void aUserWhoMayNotTakeLocksKeepsTheHits() {
+        DatabaseServer.execute(
+                url.replace("user=" + DatabaseServer.USER, "user=" + Database.ADMIN),
+                "revoke execute on function pg_try_advisory_lock_shared(int, int) from public");
+
+        awaitHits(start(), 100);
+    }
+
+    @Test
+    @Tag("long")
+    void cachedMethodsOnAPrivateStoreLearnOfEachPollBesideASeparateCache() {
+        SessionFactory first = start(Map.of(STORE, PRIVATE));
+        StoreHolder regions = (StoreHolder)
+                first.unwrap(SessionFactoryImplementor.class).getCache().getRegionFactory();
+
+        startElsewhere(Map.of(STORE, PRIVATE));
+
+        eventually().until(() -> NodeRegistry.databaseChanges(regions.store()).count() > 3);
+    }
+
+    private static int connectionsWithLocks(String url) {
+        return Integer.parseInt(DatabaseServer.select(
+                url,
+                "select count(distinct pid) from pg_locks join pg_database d on d.oid = database"
+                        + " where locktype = 'advisory' and datname = current_database()"));
     }
 
     /** Returns the URL of a running copy of a new server, in which the balance is 7. */

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.hibernate.JDBCException;
 import org.hibernate.SessionFactory;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** W6 to W8 on a database server, with an ordinary user. */
 abstract class ServerCheckContract extends RestartContract {
-    private static final String DATA_SOURCE = "hibernate.connection.datasource";
+    static final String DATA_SOURCE = "hibernate.connection.datasource";
+    static final String STORE = PREFIX + "store";
 
     /**
      * A primary and a server that can take its place.
@@ -72,6 +74,99 @@ abstract class ServerCheckContract extends RestartContract {
         Fingerprint before = fingerprint();
         elsewhere(statements);
         return fingerprint().outdates(before, Set.of("account"));
+    }
+
+    static void setBalance(SessionFactory instance, int balance) {
+        instance.inTransaction(session -> session.find(Account.class, 1L).balance = balance);
+    }
+
+    static void assertBothSeeEachWrite(SessionFactory first, SessionFactory second) {
+        setBalance(second, 101);
+        assertThat(balances(first)).containsOnly(101);
+        assertThat(balances(second)).containsOnly(101);
+        setBalance(first, 102);
+        assertThat(balances(first)).containsOnly(102);
+        assertThat(balances(second)).containsOnly(102);
+    }
+
+    /** The second instance's pool outlives it, as in an application server. */
+    @Test
+    @Tag("long")
+    void privateCachesPauseWhileTwoInstancesRun() {
+        SessionFactory first = start(Map.of(STORE, PRIVATE));
+        awaitHits(first, 100);
+        SessionFactory second = startElsewhere(Map.of(STORE, PRIVATE, DATA_SOURCE, pool(3)));
+        second.inTransaction(outer -> {
+            balances(outer);
+            balances(second); // takes another connection
+        });
+
+        assertBothSeeEachWrite(first, second);
+
+        setBalance(second, 103);
+        second.close();
+        awaitHits(first, 103);
+    }
+
+    @Test
+    @Tag("long")
+    void instancesWithDifferentRegionPrefixesSeeEachWrite() {
+        SessionFactory first = start();
+        awaitHits(first, 100);
+
+        assertBothSeeEachWrite(first, startElsewhere(Map.of("hibernate.cache.region_prefix", "shop-2.war")));
+    }
+
+    /** The instances of a second database share a store, and must keep their entries all the while. */
+    @Test
+    @Tag("long")
+    void instancesOnDifferentServersNoticeEachOther() throws Exception {
+        DatabaseServer server = SharedServers.take(database());
+        url = server.createDatabase();
+        createTables(url, 7);
+        SessionFactory sharing = start(Map.of("hibernate.cache.region_prefix", "sharing"));
+        startElsewhere(Map.of("hibernate.cache.region_prefix", "sharing"));
+        awaitHits(sharing, 7);
+        url = server.createDatabase();
+        createTables(url, 100);
+        SessionFactory first = start();
+        awaitHits(first, 100);
+        SessionFactory second = startElsewhere(
+                Map.of(STORE, closeLater(new Deployment(layout())).store(0)));
+        awaitHits(second, 100);
+
+        eventually().atMost(Duration.ofMinutes(1)).until(() -> isPaused(first) && isPaused(second));
+
+        assertBothSeeEachWrite(first, second);
+        assertThat(hits(sharing)).isTrue();
+    }
+
+    private static boolean isPaused(SessionFactory instance) {
+        return IntStream.range(0, 20).noneMatch(_ -> hits(instance));
+    }
+
+    @Test
+    @Tag("long")
+    void instancesOnOneStoreKeepTheirHits() {
+        awaitHits(start(), 100);
+
+        assertThat(hits(startElsewhere(Map.of()))).isTrue();
+    }
+
+    @Test
+    @Tag("long")
+    void privateCachesOfOneJvmKeepTheirHitsAfterARestart() {
+        SessionFactory stopped = startElsewhere(Map.of(STORE, PRIVATE, DATA_SOURCE, pool(3)));
+        awaitHits(stopped, 100);
+        stopped.close();
+
+        assertHitsAtOnce(start(Map.of(STORE, PRIVATE)));
+        assertHitsAtOnce(start(Map.of(STORE, PRIVATE)));
+    }
+
+    /** Counts attempts, because a cache that has paused may resume while a test waits. */
+    static void assertHitsAtOnce(SessionFactory instance) {
+        assertThat(isPaused(instance)).isFalse();
     }
 
     @Test

@@ -102,6 +102,19 @@ public final class DriverConnections {
         }
     }
 
+    /** Returns the id that the server has told a driver's connection at its login, or -1 for an unknown driver. Sends nothing, and never throws. */
+    public static long sessionId(Connection driver) {
+        Class<?> type = driver.getClass();
+        String getter = type.getName().startsWith("org.postgresql.")
+                ? "getBackendPID"
+                : type.getName().startsWith("org.mariadb.") ? "getThreadId" : "getId";
+        try {
+            return type.getMethod(getter).invoke(driver) instanceof Number id ? id.longValue() : -1;
+        } catch (ReflectiveOperationException | RuntimeException _) {
+            return -1;
+        }
+    }
+
     /** Returns a thread-safe map that compares connections by identity, and does not keep them from being collected. */
     public static <V> Map<Connection, V> newMap() {
         return Caffeine.newBuilder()

@@ -88,6 +88,13 @@ public final class NodeRegistry {
         return nodeOf(store) instanceof Node node && canBePrivate(node.settings);
     }
 
+    /** Returns whether a store is open here, and has a port although it may be a single node. */
+    public static boolean acceptsClients(CacheStore store) {
+        return nodeOf(store) instanceof Node node
+                && node.settings instanceof MemberSettings member
+                && member.listen() != null;
+    }
+
     /** Returns the instance that all users of a store share. A private store has no other users, so it gets a new one. */
     public static DatabaseChanges databaseChanges(CacheStore store) {
         return nodeOf(store) instanceof Node node ? node.databaseChanges : new DatabaseChanges();
