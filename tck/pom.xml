@@ -19,6 +19,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <tck.single-node.skip>${maven.test.skip}</tck.single-node.skip>
     <tck.clusters.skip>true</tck.clusters.skip>
+    <tck.long.skip>true</tck.long.skip>
   </properties>
 
   <dependencies>
@@ -116,7 +117,7 @@
         </dependency>
       </dependencies>
     </profile>
-    <!-- The runs on clusters count as slow tests. -->
+    <!-- The run on a client counts as a slow test. -->
     <profile>
       <id>full</id>
       <activation>
@@ -128,7 +129,20 @@
         <tck.clusters.skip>${maven.test.skip}</tck.clusters.skip>
       </properties>
     </profile>
-    <!-- The TCK has no tags. To add its runs on clusters to a selection by tag, pass -Dtck.clusters.skip=false. -->
+    <!-- The runs on a member and on shards count as long tests. -->
+    <profile>
+      <id>all-tiers</id>
+      <activation>
+        <property>
+          <name>test.excluded</name>
+          <value>none</value>
+        </property>
+      </activation>
+      <properties>
+        <tck.long.skip>${maven.test.skip}</tck.long.skip>
+      </properties>
+    </profile>
+    <!-- The TCK has no tags. To add its run on a client to a selection by tag, pass -Dtck.clusters.skip=false. -->
     <profile>
       <id>selected-by-tag</id>
       <activation>
@@ -139,6 +153,7 @@
       <properties>
         <tck.single-node.skip>true</tck.single-node.skip>
         <tck.clusters.skip>true</tck.clusters.skip>
+        <tck.long.skip>true</tck.long.skip>
         <skipITs>${tck.clusters.skip}</skipITs>
       </properties>
     </profile>
@@ -209,7 +224,7 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <skip>${tck.clusters.skip}</skip>
+              <skip>${tck.long.skip}</skip>
               <reportsDirectory>${project.build.directory}/member-reports</reportsDirectory>
               <systemPropertyVariables>
                 <tck.store>member</tck.store>
@@ -222,7 +237,7 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <skip>${tck.clusters.skip}</skip>
+              <skip>${tck.long.skip}</skip>
               <reportsDirectory>${project.build.directory}/shards-reports</reportsDirectory>
               <!-- TckShards reports on one cluster -->
               <forkCount>1</forkCount>

@@ -99,7 +99,7 @@ class ReadmeTest {
 
     /** Uses fewer requests than the manual. */
     @Test
-    @Tag("slow")
+    @Tag("long")
     void eachReplayOfTheManualRuns() throws IOException {
         Pattern command = Pattern.compile("(?m)^examples/run replay (.*)$");
         List<String> replays = pages().stream()

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.faults.loads.LoadPath;
 import io.concordcache.faults.loads.SharedVersionLedger;
 import io.concordcache.faults.loads.SharedVersionLedger.Count;
-import io.concordcache.raft.fuzz.SampleSize;
 import io.concordcache.raft.fuzz.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,16 +18,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** No read returns a version older than one whose removal was acknowledged before the read began: see docs/faults.md. */
 @Tag("system")
-@Tag("sampled")
+@Tag("long")
 @Timeout(7_200)
-@Tag("exclusive")
 class StaleLoadsIT {
-    private static final long READS = SampleSize.of("stale.reads", 1_000_000);
-    /** At full size, each kind of fault occurs. */
-    private static final long FAULTS = Math.max(3, SampleSize.of("stale.faults", StaleLoadRun.KINDS.size()));
+    private static final long READS = Long.getLong("stale.reads", 1_000_000);
+    /** By default, each kind of fault occurs. */
+    private static final long FAULTS = Long.getLong("stale.faults", StaleLoadRun.KINDS.size());
 
     private static final long SEED = Seeds.of("stale.seed", 1);
-    private static final Duration LIMIT = Duration.ofSeconds(SampleSize.of("stale.seconds", 3_600));
+    private static final Duration LIMIT = Duration.ofSeconds(Long.getLong("stale.seconds", 3_600));
     private static final Duration CANARY_LIMIT = Duration.ofMinutes(1);
 
     @TempDir
@@ -70,7 +68,6 @@ class StaleLoadsIT {
     }
 
     @Test
-    @Tag("long")
     @Tag("canary")
     void withoutTheGuardAStaleReadIsFoundWithinAMinute() throws IOException {
         try (StaleLoadRun run = newRun("canary", Canary.UNGUARDED_LOADS)) {

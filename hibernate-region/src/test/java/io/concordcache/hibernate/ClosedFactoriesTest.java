@@ -54,7 +54,7 @@ class ClosedFactoriesTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void factoriesWithEachFeatureAreCollectedOnEachKindOfNode() throws IOException {
         try (CacheStore single = MemberStore.start(MemberSettings.memory());
                 LocalCluster cluster = LocalCluster.start(LocalCluster.freeMembers("m1"));

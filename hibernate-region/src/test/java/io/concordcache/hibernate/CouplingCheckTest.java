@@ -3,11 +3,13 @@ package io.concordcache.hibernate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordcache.raft.fuzz.SampleSize;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.log.LogLines;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.hibernate.SessionFactory;
@@ -16,7 +18,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Starts the cache on copies of Hibernate in which one name has changed. */
 @Tag("slow")
@@ -98,8 +99,14 @@ class CouplingCheckTest {
     }
 
     /** An intercepted method, a private field, a method for the query cache, and a linked method. */
+    static List<String> couplings() {
+        return SampleSize.select(
+                new String[] {"buildMappingProducer", "cacheEntryHelper", "getRowsToSkip", "getNestedTableGroupJoins"});
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"buildMappingProducer", "cacheEntryHelper", "getRowsToSkip", "getNestedTableGroupJoins"})
+    @MethodSource("couplings")
+    @Tag("sampled")
     void aMissingCouplingFailsTheStart(String name) {
         assertThatThrownBy(() -> startWithout(name))
                 .hasStackTraceContaining("#" + name)

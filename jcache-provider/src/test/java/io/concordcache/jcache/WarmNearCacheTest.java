@@ -282,6 +282,7 @@ class WarmNearCacheTest {
     }
 
     @Test
+    @Tag("long")
     void aSecondPassOverThirtyThousandEntriesIsLocal() {
         Client client = clients.get(2);
         client.warm(1);

@@ -62,6 +62,7 @@ class FullStoreCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void againstThreeServers() throws IOException {
         check(StoreRole.MEMBER);
     }

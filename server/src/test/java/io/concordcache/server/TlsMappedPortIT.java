@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * file lacks the name that the members advertise, as outside of a container network.
  */
 @Timeout(120)
-@Tag("slow")
+@Tag("long")
 class TlsMappedPortIT {
     private static final TestCa AUTHORITY = new TestCa("authority");
     private static final String ADVERTISED = "localhost";

@@ -66,9 +66,16 @@ class TckReportIT {
         assertOnlyExpectedExclusions("surefire");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"client", "member", "shards"})
+    @Test
     @Tag("slow")
+    void theRunOnAClientIsComplete() throws IOException {
+        assertAllRanAndPassed("client");
+        assertOnlyExpectedExclusions("client");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"member", "shards"})
+    @Tag("long")
     void theRunOnAClusterIsComplete(String run) throws IOException {
         assertAllRanAndPassed(run);
         assertOnlyExpectedExclusions(run);
@@ -91,7 +98,7 @@ class TckReportIT {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void everyShardStoredEntries() {
         assertThat(read(REPORTS.resolve(TckShards.REPORT)).lines())
                 .hasSize(3)

@@ -71,6 +71,7 @@ class EmbeddedFloodIT {
     }
 
     @Test
+    @Tag("long")
     void theCountIsWithinFifteenPercentOfTheHeap() throws Exception {
         List<String> ratios = run(
                         Measuring.class,

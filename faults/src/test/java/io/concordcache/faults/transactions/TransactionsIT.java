@@ -7,6 +7,7 @@ import io.concordcache.faults.transactions.Call.Read;
 import io.concordcache.faults.transactions.Call.Write;
 import io.concordcache.faults.transactions.Deployment.Framework;
 import io.concordcache.raft.cluster.Disks;
+import io.concordcache.raft.fuzz.SampleSize;
 import io.concordcache.raft.fuzz.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Annotated methods return only what they could return without a cache, also after a crash around a commit: see docs/faults.md. */
 @Tag("system")
@@ -50,8 +52,12 @@ class TransactionsIT {
         }
     }
 
+    static List<Framework> frameworks() {
+        return SampleSize.select(Framework.values());
+    }
+
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("frameworks")
     @Tag("sampled")
     void callsReturnWhatTheyCouldWithoutACache(Framework framework) throws Exception {
         Path output = OUTPUT.resolve(framework.name().toLowerCase(Locale.ROOT));

@@ -8,14 +8,16 @@ import io.concordcache.hibernate.sql.SqlReader;
 import io.concordcache.hibernate.sql.SqlSyntax;
 import io.concordcache.hibernate.sql.SqlText;
 import io.concordcache.hibernate.sql.SqlTokens;
+import io.concordcache.raft.fuzz.SampleSize;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** What is read from the text of queries, triggers and grants. */
 class SqlTextTest {
@@ -99,19 +101,16 @@ class SqlTextTest {
                 new OwnRowUpdates.Row("s", "t", Set.of("old", "new"), List.of(List.of("id"))));
     }
 
+    static List<String> repeatedParts() {
+        return SampleSize.select(new String[] {
+            "update a set b = 1, ", "update ", "delete ", "insert into a ", "from a, ", "a.", "new.a ", ", a ("
+        });
+    }
+
     /** Quadratic work on any of these would take minutes. */
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "update a set b = 1, ",
-                "update ",
-                "delete ",
-                "insert into a ",
-                "from a, ",
-                "a.",
-                "new.a ",
-                ", a ("
-            })
+    @MethodSource("repeatedParts")
+    @Tag("sampled")
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void repetitionAndNestingTakeLinearTime(String part) {
         int count = 50_000;

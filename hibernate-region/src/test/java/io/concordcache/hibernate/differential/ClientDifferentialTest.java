@@ -23,7 +23,7 @@ class ClientDifferentialTest extends DifferentialContract {
 
     @Override
     Stream<Model> selectedModels() {
-        return share(1, 3);
+        return share(1, 6);
     }
 
     @Override

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  *
  * <p>Each mapping of {@code Model} runs on a single node. The fully cacheable mappings also run on members and clients
  * with H2, and on a member and a client with PostgreSQL, where plain SQL and an application without a cache write too.
- * The gate divides the mappings among these three deployments, and the long tier runs all mappings in each.
+ * The gate runs a sixth of these mappings in each of the three deployments, and the long tier can run all in each.
  * {@code tests/run differential} runs over 100,000 transactions, a third with each Hibernate version.
  *
  * <p>{@code Probes} adds each query shape, stored procedure, hint and history read, and {@code Rollbacks} adds edits in

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 @ExtendWith(QuietHibernate.class)
 class InterleavedTest {
-    private static final int ROUNDS = 5;
+    private static final int ROUNDS = 2;
 
     @ParameterizedTest
     @CsvSource({

@@ -19,7 +19,7 @@ class MemberDifferentialTest extends DifferentialContract {
 
     @Override
     Stream<Model> selectedModels() {
-        return share(0, 3);
+        return share(0, 6);
     }
 
     @Override

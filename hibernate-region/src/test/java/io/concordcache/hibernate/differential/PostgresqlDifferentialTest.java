@@ -38,7 +38,7 @@ class PostgresqlDifferentialTest extends DifferentialContract {
 
     @Override
     Stream<Model> selectedModels() {
-        return share(2, 3);
+        return share(2, 6);
     }
 
     @Override

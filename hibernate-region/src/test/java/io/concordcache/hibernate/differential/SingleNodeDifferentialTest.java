@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 
 @Tag("slow")
+@Tag("sampled")
 @Tag("each-version")
 class SingleNodeDifferentialTest extends DifferentialContract {
     @Override
@@ -31,11 +32,6 @@ class SingleNodeDifferentialTest extends DifferentialContract {
         }
         List<Model> share = Rotation.share(Model.plain().toList(), half, 2);
         return models().filter(model -> share.contains(model) || model.hasHistory());
-    }
-
-    @Override
-    boolean isSampled(Model model) {
-        return false;
     }
 
     @Override

@@ -4,7 +4,7 @@ import io.concordcache.hibernate.Deployment;
 import io.concordcache.hibernate.WithoutReadTimeout;
 import org.junit.jupiter.api.Tag;
 
-@Tag("slow")
+@Tag("long")
 @WithoutReadTimeout
 @Tag("one-version")
 class ClientImplicitCommitTest extends ImplicitCommitTest {

@@ -3,7 +3,7 @@ package io.concordcache.hibernate.jdbc;
 import io.concordcache.hibernate.Deployment;
 import org.junit.jupiter.api.Tag;
 
-@Tag("slow")
+@Tag("long")
 class ClientJdbcWritesTest extends JdbcWritesContract {
     @Override
     Deployment.Layout layout() {

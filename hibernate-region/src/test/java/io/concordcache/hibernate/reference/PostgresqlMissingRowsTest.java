@@ -38,6 +38,13 @@ class PostgresqlMissingRowsTest extends MissingRowsContract {
     }
 
     @Test
+    @Tag("long")
+    @Override
+    void targetsAreFetchedInBatches() throws SQLException {
+        super.targetsAreFetchedInBatches();
+    }
+
+    @Test
     void aConstraintThatIsNotValidProvesNothing() throws SQLException {
         createSchema();
         List<Constraint> keys = dropConstraints();

@@ -3,7 +3,7 @@ package io.concordcache.hibernate.statement;
 import io.concordcache.hibernate.Deployment;
 import org.junit.jupiter.api.Tag;
 
-@Tag("slow")
+@Tag("long")
 class ClientBulkStatementsTest extends BulkStatementsTest {
     @Override
     Deployment.Layout layout() {

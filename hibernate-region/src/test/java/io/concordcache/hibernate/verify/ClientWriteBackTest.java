@@ -3,7 +3,7 @@ package io.concordcache.hibernate.verify;
 import io.concordcache.hibernate.Deployment;
 import org.junit.jupiter.api.Tag;
 
-@Tag("slow")
+@Tag("long")
 class ClientWriteBackTest extends WriteBackContract {
     @Override
     Deployment.Layout layout() {

@@ -10,6 +10,7 @@ import io.concordcache.transactions.differential.Release;
 import jakarta.enterprise.inject.se.SeContainer;
 import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
+import java.io.IOException;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,8 @@ import java.util.UUID;
 import javax.cache.CacheManager;
 import org.jboss.weld.environment.se.ContainerLifecycleObserver;
 import org.jboss.weld.environment.se.Weld;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** The differential test of annotated methods in Weld, with Narayana's transactions. */
 class CdiDifferentialTest extends AnnotatedDifferentialContract {
@@ -35,6 +38,14 @@ class CdiDifferentialTest extends AnnotatedDifferentialContract {
                         beans -> beans.addBean().types(CacheManager.class).createWith(_ -> manager)))
                 .initialize();
         return new CdiApplication(manager, container.select(JtaMethods.class).get(), container);
+    }
+
+    /** The gate runs this with Spring, which shares the locks and the handling of outages. */
+    @Test
+    @Tag("long")
+    @Override
+    public void onClients() throws IOException, InterruptedException {
+        super.onClients();
     }
 
     private record CdiApplication(ConcordCacheManager manager, AnnotatedMethods methods, SeContainer container)

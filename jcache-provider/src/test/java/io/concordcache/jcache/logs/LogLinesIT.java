@@ -3,6 +3,7 @@ package io.concordcache.jcache.logs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.cluster.Jvm;
+import io.concordcache.raft.fuzz.SampleSize;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks an application's log output in real processes, each with a different logging library. */
 @Tag("slow")
@@ -144,8 +146,13 @@ class LogLinesIT {
                         line.matches(".*Concord started in [0-9.]+ s: cluster 'concord', single node; .* are lost .*"));
     }
 
+    static List<Library> librariesForClusters() {
+        return SampleSize.select(new Library[] {Library.JDK, Library.LOGBACK});
+    }
+
     @ParameterizedTest
-    @EnumSource(names = {"JDK", "LOGBACK"})
+    @MethodSource("librariesForClusters")
+    @Tag("sampled")
     void membersAndClientsLogTheirIdentityAndLeaderLoss(Library library) throws Exception {
         Map<String, List<String>> parts = run(library, directory.toString());
         check(parts.get("first start of a cluster"), 4);
@@ -166,8 +173,13 @@ class LogLinesIT {
                 .hasSizeBetween(stores, MOST * stores);
     }
 
+    static List<Library> librariesForLevels() {
+        return SampleSize.select(Library.values());
+    }
+
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("librariesForLevels")
+    @Tag("sampled")
     void aLevelThatTheApplicationSetsForRatisWins(Library library) throws Exception {
         Process application = start(library, true);
         List<String> lines;

@@ -257,6 +257,7 @@ class FaultsIT extends FaultsFixture {
 
     /** Transferring one value takes longer than the timeout for a small request. */
     @Test
+    @Tag("long")
     void largeValuesReachAMemberBehindANarrowLink() {
         String leader = cluster.leader();
         String behind = cluster.others(leader).get(0);

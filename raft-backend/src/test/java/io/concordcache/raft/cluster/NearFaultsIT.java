@@ -140,6 +140,7 @@ class NearFaultsIT extends FaultsFixture {
 
     /** A client's write waits for its change to arrive, but must not hang on an unresponsive feed. */
     @Test
+    @Tag("long")
     void writesContinueWhenTheChangeFeedHangs() {
         String silent = cluster.others(cluster.leader()).get(0);
         Member member = member(silent);

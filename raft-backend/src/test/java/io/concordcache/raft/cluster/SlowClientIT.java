@@ -44,6 +44,7 @@ class SlowClientIT extends FaultsFixture {
     }
 
     @Test
+    @Tag("long")
     void aLargeReplyToAPausedClientDelaysNoOtherWrite() {
         assertThat(cluster.retry(WRITER, "put-large large " + VALUE_BYTES)).isEqualTo("HELD");
         Child client = startClientOf(cluster.leader());

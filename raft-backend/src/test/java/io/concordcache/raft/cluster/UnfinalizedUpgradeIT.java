@@ -142,6 +142,7 @@ class UnfinalizedUpgradeIT {
     }
 
     @Test
+    @Tag("long")
     void aStoppedClusterRisesByItselfEvenWithoutOneMember() {
         Child.killAll(servers);
 

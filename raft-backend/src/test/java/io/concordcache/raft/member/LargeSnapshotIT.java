@@ -27,7 +27,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member with a real small heap loads snapshots of 75 MB. */
-@Tag("slow")
+@Tag("long")
 @Timeout(300)
 @DisabledOnOs(OS.WINDOWS)
 class LargeSnapshotIT {

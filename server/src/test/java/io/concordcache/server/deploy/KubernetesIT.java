@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(300)
 @Tag("system")
+@Tag("long")
 class KubernetesIT {
     /** Three pods, the three that replace them, and a client. */
     private static final int HOSTS = 7;
@@ -63,7 +64,6 @@ class KubernetesIT {
     }
 
     @Test
-    @Tag("long")
     void serversWithoutVolumesLoseNothing() throws Exception {
         StatefulSet servers = Recipes.only(StatefulSet.class, "servers-memory.yaml");
         try (KubernetesSimulator platform = new KubernetesSimulator(directory, HOSTS)) {
@@ -91,8 +91,6 @@ class KubernetesIT {
     }
 
     @Test
-    @Tag("slow")
-    @Tag("long")
     void addingAndRemovingAShardLosesNothing() throws Exception {
         StatefulSet home = Recipes.only(StatefulSet.class, "servers-tls.yaml");
         List<HasMetadata> shard = Recipes.shard("b", "servers-tls.yaml");
@@ -170,7 +168,6 @@ class KubernetesIT {
     }
 
     @Test
-    @Tag("long")
     void membersInAnApplicationLoseNothing() throws Exception {
         StatefulSet application = Recipes.only(StatefulSet.class, "embedded.yaml");
         PodSpec client = client();
@@ -185,7 +182,6 @@ class KubernetesIT {
 
     /** From three instances to five, all replaced by others, and down to one. */
     @Test
-    @Tag("long")
     void scalingADeploymentLosesNothing() throws Exception {
         Deployment application = Recipes.only(Deployment.class, "deployment.yaml");
         Service service = Recipes.only(Service.class, "deployment.yaml");

@@ -42,6 +42,7 @@ class MembershipIT extends ClusterFixture {
     }
 
     @Test
+    @Tag("long")
     void afterAFullStopAnyQuorumOfDisksHasTheData() throws IOException {
         ServerCluster cluster = bootstrap("a b c", DISK, THREE_VOTERS);
 
@@ -53,6 +54,7 @@ class MembershipIT extends ClusterFixture {
     }
 
     @Test
+    @Tag("long")
     void aReplicaThatWasRemovedWhilePausedRejoins() {
         ServerCluster cluster = bootstrap("a b c", DISK, SHORT_AWAY);
         ServerProcess a = cluster.get("a");
@@ -116,6 +118,7 @@ class MembershipIT extends ClusterFixture {
     }
 
     @Test
+    @Tag("long")
     void recoverySentToAReplicaRestoresAllVoters() throws IOException {
         assertRecoveryRestoresAllVoters(1);
     }
@@ -151,6 +154,7 @@ class MembershipIT extends ClusterFixture {
     }
 
     @Test
+    @Tag("long")
     void aLostMemberOfAFixedListMustNotReturnWithItsDisk() throws IOException {
         ServerCluster cluster = bootstrap("a b c", DISK, "");
         ServerProcess a = cluster.get("a");
@@ -170,6 +174,7 @@ class MembershipIT extends ClusterFixture {
 
     @Test
     @Covers("a member with an empty directory does not join")
+    @Tag("long")
     void aReplacementWaitsUntilTheOldInstanceIsGone() {
         ServerCluster cluster = bootstrap("a b c", DISK, "");
         ServerProcess c = cluster.get("c");
@@ -257,6 +262,7 @@ class MembershipIT extends ClusterFixture {
 
     @ParameterizedTest(name = "an interrupted first start of [{0}]")
     @ValueSource(strings = {"a", "a b c"})
+    @Tag("long")
     void aFirstStartThatWasKilledIsCompletedByTheNext(String names) {
         ServerCluster cluster = define(names, DISK, "");
         cluster.seeds().forEach(ServerProcess::start);

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "sends signals")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class RoutineOperationsIT {
     @TempDir
     static Path temporary;

@@ -11,7 +11,6 @@ import org.junit.jupiter.api.Test;
 
 /** Compares ordinary work with Spring's transactions, JPA and cache annotations with the {@link CostTable}. */
 @Tag("slow")
-@Tag("each-version")
 class SpringCostTest {
     @Test
     void noCostHasRisen() throws Exception {

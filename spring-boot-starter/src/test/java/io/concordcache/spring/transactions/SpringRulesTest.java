@@ -99,6 +99,7 @@ class SpringRulesTest {
     }
 
     @Nested
+    @Tag("long")
     class OnAMember extends SpringRulesContract {
         OnAMember() {
             super(StoreRole.MEMBER);
@@ -113,6 +114,7 @@ class SpringRulesTest {
     }
 
     @Nested
+    @Tag("long")
     class OnShards extends SpringRulesContract {
         OnShards() {
             super(StoreRole.PARTITIONED);

@@ -133,7 +133,7 @@ class SmallClientIT {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void runsInALinkedRuntime() throws Exception {
         Path runtime = directory.resolve("runtime");
         tool("jlink", "--add-modules", fromManual("jlink --add-modules (\\S+)"), "--output", runtime.toString());
@@ -143,7 +143,7 @@ class SmallClientIT {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void aMissingOpensIsNamed() throws Exception {
         Path closed = Files.writeString(
                 directory.resolve("module-info.java"), "module com.example.orders { requires cache.api; }");
@@ -152,7 +152,7 @@ class SmallClientIT {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void aPackageMayBeOpenToTheStoreModuleOnly() throws Exception {
         Path qualified = Files.writeString(
                 directory.resolve("module-info.java"),

@@ -31,7 +31,6 @@ import reactor.core.publisher.Mono;
 /** The contract on a client, whose server also pauses and finally stops. */
 @Tag("slow")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("each-version")
 class ClientTest extends AsyncMethodsContract {
     private final ConcordCachingProvider server = new ConcordCachingProvider();
     private final TcpProxy proxy;

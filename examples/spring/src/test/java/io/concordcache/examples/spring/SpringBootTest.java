@@ -58,6 +58,7 @@ class SpringBootTest {
     }
 
     @Test
+    @Tag("long")
     void springsAnnotationsUseTheSameCacheInBothApplications(@TempDir Path directory) throws IOException {
         String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
         Map<String, String> database = Map.of("spring.datasource.url", url);
@@ -111,6 +112,7 @@ class SpringBootTest {
     }
 
     @Test
+    @Tag("long")
     void theExampleShowsSpringAndHibernateCacheHits(@TempDir Path directory) throws Exception {
         Process example = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs {@link LeaseRaces}. Its canaries recompile a class without one safeguard, and the quick test's size is enough to notice each. */
-@Tag("slow")
+@Tag("long")
 class LeaseRacesIT {
     private static final int INTERLEAVINGS = Integer.getInteger("concord.lease.interleavings", 250);
     private static final Path SOURCES = Path.of("src/main/java/io/concordcache/raft");
@@ -84,7 +84,6 @@ class LeaseRacesIT {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("long")
     @Timeout(value = 1, unit = TimeUnit.HOURS)
     void everyPairOfStepsKeepsTheInvariants(LeaseRaces.Start start) throws Exception {
         assertThat(check(List.of(start.name()))).containsPattern("checked [1-9]\\d* scenarios");
@@ -92,7 +91,6 @@ class LeaseRacesIT {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("long")
     @Timeout(300)
     void aMissingSafeguardIsFound(Canary canary) throws Exception {
         Path original = SOURCES.resolve(canary.type + ".java");
