@@ -10,13 +10,11 @@ import io.concordcache.hibernate.sql.SqlRewrite;
 import io.concordcache.hibernate.sql.SqlSyntax;
 import io.concordcache.hibernate.sql.SqlText;
 import io.concordcache.hibernate.sql.SqlWrite;
-import java.lang.ref.WeakReference;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -33,13 +31,9 @@ import org.slf4j.LoggerFactory;
 public final class RewrittenTables {
     private static final Logger LOG = LoggerFactory.getLogger(RewrittenTables.class);
     private static final int MAX_NAMES = 2_000;
-    private static final int MAX_INSPECTORS = 256;
 
     /** Stands for the tables of a statement that names none. */
     private static final String NO_TABLE = "";
-
-    /** The readers whose SQL the inspector of some sessions has left alone. */
-    private record Trust(WeakReference<Object> inspector, Set<Object> readers) {}
 
     private final Supplier<SqlSyntax> syntax;
     private final Function<Role, Set<String>> sources;
@@ -47,11 +41,8 @@ public final class RewrittenTables {
     private final Set<String> own = ConcurrentHashMap.newKeySet();
     private final Map<Object, Set<String>> tablesOfReaders = new ConcurrentHashMap<>();
 
-    /** What the factory's inspector is shown before a hit of each role: the select that a miss has run. */
+    /** What an inspector is shown before a hit of each role: the select that a miss has run. */
     private final Map<Role, String> selects = new ConcurrentHashMap<>();
-
-    /** By identity hash. A collision costs only misses. */
-    private final AtomicReferenceArray<@Nullable Trust> trusts = new AtomicReferenceArray<>(MAX_INSPECTORS);
 
     private volatile Runnable onRewrite = () -> {};
     private volatile boolean mayRefuseHits;
@@ -73,27 +64,22 @@ public final class RewrittenTables {
     /** Observes the inspector of a new session that has a connection of its own. */
     public void observe(SharedSessionContractImplementor session) {
         InspectorObserver.observe(session, inspector -> {
-            if (inspector == null && isFactorysPassive == null) {
-                boolean isPassive = PassiveInspectors.includes(
-                        session.getFactory().getSessionFactoryOptions().getStatementInspector());
-                if (!isPassive) {
-                    mayRefuseHits = true;
-                }
-                isFactorysPassive = isPassive;
+            boolean isPassive = inspector == null ? isFactorysPassive(session) : PassiveInspectors.includes(inspector);
+            if (!isPassive && !mayRefuseHits) {
+                mayRefuseHits = true;
             }
-            return new Inspection(inspector == null ? null : trustIn(inspector));
+            return new Inspection(isPassive);
         });
     }
 
-    private Set<Object> trustIn(Object inspector) {
-        mayRefuseHits = true;
-        int slot = Math.floorMod(System.identityHashCode(inspector), MAX_INSPECTORS);
-        Trust trust = trusts.get(slot);
-        if (trust == null || !trust.inspector.refersTo(inspector)) {
-            trust = new Trust(new WeakReference<>(inspector), ConcurrentHashMap.newKeySet());
-            trusts.set(slot, trust);
+    private boolean isFactorysPassive(SharedSessionContractImplementor session) {
+        Boolean known = isFactorysPassive;
+        if (known == null) {
+            known = PassiveInspectors.includes(
+                    session.getFactory().getSessionFactoryOptions().getStatementInspector());
+            isFactorysPassive = known;
         }
-        return trust.readers;
+        return known;
     }
 
     /** Returns whether a reader must neither be served nor stored. */
@@ -151,22 +137,22 @@ public final class RewrittenTables {
 
     /** Judges the statements of one session. */
     private final class Inspection implements InspectorObserver.Listener {
-        /** Null for the factory's inspector, which is asked before each hit unless it is passive. */
-        private final @Nullable Set<Object> trusted;
+        /** Any other inspector is asked before each hit. */
+        private final boolean isPassive;
 
         /** The reader that has last been refused a hit, and whose SQL is therefore due. */
         private @Nullable Object refused;
 
-        Inspection(@Nullable Set<Object> trusted) {
-            this.trusted = trusted;
+        Inspection(boolean isPassive) {
+            this.isPassive = isPassive;
         }
 
         boolean allowsHit(SharedSessionContractImplementor session, Object reader) {
-            if (trusted == null ? Boolean.TRUE.equals(isFactorysPassive) : trusted.contains(reader)) {
+            if (isPassive) {
                 return true;
             }
             String select = reader instanceof Role role ? selects.get(role) : reader.toString();
-            if (trusted != null || select == null) {
+            if (select == null) {
                 refused = reader;
                 return false;
             }
@@ -189,21 +175,10 @@ public final class RewrittenTables {
                 if (own.addAll(tables)) {
                     onRewrite.run();
                 }
-            } else if (reader != null && isSelectOf(reader, original)) {
-                remember(reader, original);
+            } else if (reader instanceof Role role && isSelectOf(role, original)) {
+                selects.put(role, original);
             }
             return rewrite != SqlRewrite.NONE;
-        }
-
-        private void remember(Object reader, String select) {
-            if (trusted != null) {
-                if (trusted.size() > MAX_NAMES) {
-                    trusted.clear();
-                }
-                trusted.add(reader);
-            } else if (reader instanceof Role role) {
-                selects.put(role, select);
-            }
         }
 
         private boolean isSelectOf(Object reader, String sql) {

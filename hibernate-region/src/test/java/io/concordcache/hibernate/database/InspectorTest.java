@@ -7,6 +7,7 @@ import static org.hibernate.annotations.CacheConcurrencyStrategy.READ_WRITE;
 import io.concordcache.hibernate.CacheReport;
 import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.Databases;
+import io.concordcache.hibernate.compat.reflect.HibernateVersion;
 import io.concordcache.hibernate.database.ViewEntities.Visitor;
 import io.concordcache.hibernate.stress.Database;
 import jakarta.persistence.CollectionTable;
@@ -374,32 +375,64 @@ class InspectorTest extends LibraryFixture {
         assertThat(logged("StatementInspector")).isEmpty();
     }
 
+    /** Hibernate 6.6 takes only a {@link StatementInspector}. */
+    private Object readWithOperator(UnaryOperator<String> inspector, Function<Session, Object> read)
+            throws ReflectiveOperationException {
+        SessionBuilder options = reader.withOptions();
+        try {
+            SessionBuilder.class
+                    .getMethod("statementInspector", UnaryOperator.class)
+                    .invoke(options, inspector);
+        } catch (NoSuchMethodException _) {
+            options.statementInspector((StatementInspector) inspector::apply);
+        }
+        try (Session session = options.openSession()) {
+            return read.apply(session);
+        }
+    }
+
     @ParameterizedTest
     @MethodSource("reads")
-    void aSessionsOwnInspectorGetsHitsOnceItHasLeftTheReadAlone(Read read) throws ReflectiveOperationException {
+    void anInspectorOfSeveralSessionsGetsHitsUntilItRewrites(Read read) throws ReflectiveOperationException {
         assertCaches(read.work, read.plain);
+        UnaryOperator<String> shared = sql -> current.inspect(sql);
+        long before = reader.getStatistics().getPrepareStatementCount();
+        assertThat(readWithOperator(shared, read.work)).isEqualTo(read.plain);
+        assertThat(reader.getStatistics().getPrepareStatementCount()).isEqualTo(before);
+
+        current = TO_ARCHIVE;
+
+        assertThat(readWithOperator(shared, read.work)).isEqualTo(read.archived);
+    }
+
+    @Test
+    void theSameHoldsForAnInspectorThatIsNoOperator() {
+        assertCaches(PRICE, 10);
+        StatementInspector shared = sql -> current.inspect(sql);
+        assertThat(readWith(shared, PRICE)).isEqualTo(10);
+
+        current = TO_ARCHIVE;
+
+        assertThat(readWith(shared, PRICE)).isEqualTo(5);
+    }
+
+    @Test
+    void aSessionsOwnInspectorThatOnlyCountsSeesNoHit() throws ReflectiveOperationException {
+        assertCaches(PRICE, 10);
         int[] calls = {0};
         UnaryOperator<String> counter = sql -> {
             calls[0]++;
             return sql;
         };
-        StatementInspector adapted = counter::apply;
+        Recorder recorder = new Recorder();
 
-        for (int i = 0; i < 3; i++) {
-            calls[0] = 0;
-            SessionBuilder options = reader.withOptions();
-            try {
-                SessionBuilder.class
-                        .getMethod("statementInspector", UnaryOperator.class)
-                        .invoke(options, counter);
-            } catch (NoSuchMethodException _) {
-                options.statementInspector(adapted);
-            }
-            try (Session session = options.openSession()) {
-                assertThat(read.work.apply(session)).isEqualTo(read.plain);
-            }
+        if (HibernateVersion.isAtLeast(7, 0)) {
+            assertThat(readWithOperator(counter, PRICE)).isEqualTo(10);
+            assertThat(readWithOperator(recorder::inspect, PRICE)).isEqualTo(10);
         }
+        assertThat(readWith(recorder, PRICE)).isEqualTo(10);
 
         assertThat(calls[0]).isZero();
+        assertThat(recorder.statements).isEmpty();
     }
 }
