@@ -108,6 +108,27 @@ class TenantsTest {
         }
     }
 
+    /** The tenants x and y have their own databases and orders, and reach the items in a third database. */
+    private static final class LinkedDatabaseOfTenant extends DatabaseOfTenant {
+        private static final long serialVersionUID = 1;
+
+        LinkedDatabaseOfTenant() throws SQLException {
+            try (Connection shared = getConnection("shared")) {
+                createSchema(shared);
+                shared.createStatement().execute("insert into Item (id, name) values (1, 'old')");
+                for (String tenant : List.of("x", "y")) {
+                    try (Connection own = getConnection(tenant)) {
+                        createSchema(own);
+                        own.createStatement()
+                                .execute("""
+                                drop table Item cascade; create linked table Item ('', '%s', '', '', 'ITEM') emit updates;
+                                insert into purchase (id, number) values (1, 'A')""".formatted(shared.getMetaData().getURL()));
+                    }
+                }
+            }
+        }
+    }
+
     private void open(boolean databases, Class<?>... entities) {
         open(databases ? Map.of(PROVIDER, new DatabaseOfTenant()) : Map.of(), entities);
     }
@@ -215,7 +236,16 @@ class TenantsTest {
 
     @Test
     void aWriteToATableInOneSchemaReachesAllTenants() throws SQLException {
-        open(Map.of(PROVIDER, new SchemaOfTenant(), "hibernate.hbm2ddl.auto", "none"), Item.class, Order.class);
+        assertOnlyItemsAreShared(new SchemaOfTenant());
+    }
+
+    @Test
+    void aWriteToALinkedTableReachesAllTenants() throws SQLException {
+        assertOnlyItemsAreShared(new LinkedDatabaseOfTenant());
+    }
+
+    private void assertOnlyItemsAreShared(DatabaseOfTenant provider) {
+        open(Map.of(PROVIDER, provider, "hibernate.hbm2ddl.auto", "none"), Item.class, Order.class);
         Runnable order = () -> read(b, "y", session -> session.find(Order.class, 1L));
         order.run();
         assertThat(name(b, "y")).isEqualTo("old");

@@ -39,7 +39,7 @@ public final class RoleTraits {
                         .anyMatch(table -> writes.relation("", table) instanceof WriteCatalog.Relation relation
                                 && relation.traits().contains(WriteCatalog.Trait.COMMITS_AT_ONCE));
         if (writes != null) {
-            findSharedTables(new InputWalk.Database(writes.reads(), mapping, schema.unknownTables(), true));
+            findSharedTables(new InputWalk.Database(writes.reads(), mapping, schema.unknownTables(), true), writes);
         }
         views.graph().tables().stream()
                 .flatMap(table -> views.graph().dependenciesOn(table).stream())
@@ -57,33 +57,46 @@ public final class RoleTraits {
                                         .getEntityDescriptor(each.role().name()))));
     }
 
-    /** If some table exists in several schemas, one that exists only once is shared through the search path, a view or a synonym. */
-    private void findSharedTables(InputWalk.Database database) {
-        Map<SqlInputs.Name, Long> copies = new HashMap<>();
+    /**
+     * If some table exists in several schemas, one that exists only once is shared through the search path. A view, a synonym or a linked table may lead
+     * to another database, which other tenants' databases may link to as well.
+     */
+    private void findSharedTables(InputWalk.Database database, WriteCatalog writes) {
+        Map<SqlInputs.Name, Set<ReadCatalog.Relation>> reached = new HashMap<>();
         mapping.tablesOfTenants()
                 .values()
-                .forEach(table -> copies.computeIfAbsent(table, _ -> copiesOf(table, database)));
-        if (copies.values().stream().anyMatch(count -> count > 1)) {
-            mapping.tablesOfTenants().forEach((role, table) -> {
-                if (copies.getOrDefault(table, 0L) == 1) {
-                    sharedByTenants.add(role);
-                }
-            });
-        }
+                .forEach(table -> reached.computeIfAbsent(
+                        table, _ -> new InputWalk(SqlInputs.ofRelation(table), database).relations()));
+        boolean hasCopies = reached.values().stream().anyMatch(relations -> copiesIn(relations) > 1);
+        mapping.tablesOfTenants().forEach((role, table) -> {
+            Set<ReadCatalog.Relation> relations = reached.getOrDefault(table, Set.of());
+            long copies = copiesIn(relations);
+            if ((hasCopies && copies == 1)
+                    || relations.stream()
+                            .anyMatch(each -> (each.isView() && copies <= 1) || mayBeLinked(each, writes))) {
+                sharedByTenants.add(role);
+            }
+        });
     }
 
-    /** Returns in how many schemas the most frequent of the base tables behind a name exists. */
-    private static long copiesOf(SqlInputs.Name name, InputWalk.Database database) {
-        return new InputWalk(SqlInputs.ofRelation(name), database)
-                .relations().stream()
-                        .filter(relation -> !relation.isView())
-                        .collect(Collectors.groupingBy(ReadCatalog.Relation::name, Collectors.counting()))
-                        .values()
-                        .stream()
-                        .reduce(0L, Math::max);
+    /** The engines of MySQL and MariaDB that link to another server, such as FEDERATED, count as having no transactions. */
+    private static boolean mayBeLinked(ReadCatalog.Relation table, WriteCatalog writes) {
+        return writes.relation("", table.name()) instanceof WriteCatalog.Relation relation
+                && (relation.traits().contains(WriteCatalog.Trait.HIDES_RULES)
+                        || relation.traits().contains(WriteCatalog.Trait.COMMITS_AT_ONCE));
     }
 
-    /** Refines {@link CacheMapping#isPerTenant} by the schemas in which the role's table exists. */
+    /** Returns in how many schemas the most frequent of the base tables exists. */
+    private static long copiesIn(Set<ReadCatalog.Relation> relations) {
+        return relations.stream()
+                .filter(relation -> !relation.isView())
+                .collect(Collectors.groupingBy(ReadCatalog.Relation::name, Collectors.counting()))
+                .values()
+                .stream()
+                .reduce(0L, Math::max);
+    }
+
+    /** Refines {@link CacheMapping#isPerTenant} by what the catalog shows of the role's table. */
     public boolean isPerTenant(Role role) {
         return mapping.isPerTenant(role) && !sharedByTenants.contains(role);
     }
