@@ -89,6 +89,8 @@ public final class ConcordIntegrator implements Integrator {
         WriteBackCheck writeBacks = regions.cacheOf(sessionFactory).writeBackGuard();
         if (writeBacks != null) {
             events.appendListeners(EventType.FLUSH_ENTITY, writeBacks);
+            events.appendListeners(EventType.PRE_COLLECTION_UPDATE, writeBacks);
+            events.appendListeners(EventType.PRE_COLLECTION_REMOVE, writeBacks);
         }
         boolean hasNaturalIds =
                 metadata.getEntityBindings().stream().anyMatch(entity -> entity.getNaturalIdCacheRegionName() != null);

@@ -4,10 +4,12 @@ import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.hibernate.engine.spi.CollectionKey;
@@ -91,6 +93,10 @@ final class SessionHits implements SessionReads.Hits {
 
     private final SharedSessionContractImplementor session;
     private final SequencedMap<Object, Hit> hits = new LinkedHashMap<>();
+
+    /** The entities and collections, by name, that a read-only session has from query results without a {@link Hit}. */
+    private Set<String> untracked = Set.of();
+
     private int pruneAt = MIN_PRUNED;
 
     /** The selects that hits are certain to have saved, less those of checks. */
@@ -133,6 +139,17 @@ final class SessionHits implements SessionReads.Hits {
 
     void remove(Object key) {
         hits.remove(key);
+    }
+
+    void addUntracked(String name) {
+        if (untracked.isEmpty()) {
+            untracked = new HashSet<>();
+        }
+        untracked.add(name);
+    }
+
+    boolean hasUntracked(String name) {
+        return untracked.contains(name);
     }
 
     boolean isInSession(Object key) {

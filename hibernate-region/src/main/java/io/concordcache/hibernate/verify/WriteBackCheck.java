@@ -26,16 +26,22 @@ import java.util.Objects;
 import java.util.Set;
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
 import org.hibernate.cache.spi.entry.CacheEntry;
+import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.CollectionKey;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.EntityKey;
 import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.engine.spi.Status;
+import org.hibernate.event.spi.AbstractCollectionEvent;
 import org.hibernate.event.spi.EventSource;
 import org.hibernate.event.spi.FlushEntityEvent;
 import org.hibernate.event.spi.FlushEntityEventListener;
 import org.hibernate.event.spi.LoadEventListener;
+import org.hibernate.event.spi.PreCollectionRemoveEvent;
+import org.hibernate.event.spi.PreCollectionRemoveEventListener;
+import org.hibernate.event.spi.PreCollectionUpdateEvent;
+import org.hibernate.event.spi.PreCollectionUpdateEventListener;
 import org.hibernate.event.spi.PreLoadEvent;
 import org.hibernate.event.spi.PreLoadEventListener;
 import org.hibernate.persister.collection.CollectionPersister;
@@ -47,11 +53,19 @@ import org.jspecify.annotations.Nullable;
  * Notes which entities and collections a session has from the cache, and has them compared with their rows before it writes one (ADR 60). That precedes the flush's statements,
  * whose locks would remove the entries. Thread-safe.
  */
-public final class WriteBackCheck implements WriteBackGuard, PreLoadEventListener, FlushEntityEventListener {
+public final class WriteBackCheck
+        implements WriteBackGuard,
+                PreLoadEventListener,
+                FlushEntityEventListener,
+                PreCollectionUpdateEventListener,
+                PreCollectionRemoveEventListener {
     private final RegionContext context;
     private final Quarantine quarantine;
     private final StoredMapping mapping;
     private final SpringIsolation spring;
+
+    /** Whether read-only sessions get hits that cannot be checked. That ends when one of them tries to write such a hit. */
+    private volatile boolean trustsReadOnly = true;
 
     /** Creates a check, which does not use the context yet. */
     public WriteBackCheck(RegionContext context, SpringIsolation spring) {
@@ -63,18 +77,38 @@ public final class WriteBackCheck implements WriteBackGuard, PreLoadEventListene
 
     @Override
     public boolean allowsHit(SharedSessionContractImplementor session, Role role) {
-        return !mapping.isOpaque(role) || session.isDefaultReadOnly();
+        return !mapping.isOpaque(role) || onlyReads(session);
+    }
+
+    private boolean onlyReads(SharedSessionContractImplementor session) {
+        return session.isDefaultReadOnly() && trustsReadOnly;
     }
 
     /** No event tells which collections come from a result, or which entities a stateless session takes from it. */
     @Override
     public boolean allowsResult(SharedSessionContractImplementor session, Object result) {
         SessionReads.Query query = TransactionSync.of(session).reads().query();
-        if (query == null || session.isDefaultReadOnly()) {
+        if (query == null) {
             return true;
         }
         return !GeneratedSelect.contentsMatch(
-                query.statement(), result, session, contents -> isUnchecked(contents, session));
+                query.statement(),
+                result,
+                session,
+                contents -> isUnchecked(contents, session) && !admit(contents, session));
+    }
+
+    /** Returns whether the session may have unchecked contents, and then notes their collections. */
+    private boolean admit(ResultContents contents, SharedSessionContractImplementor session) {
+        if (!onlyReads(session)) {
+            return false;
+        }
+        for (CollectionPersister collection : contents.collections()) {
+            if (mapping.collection(collection).isRewritten()) {
+                SessionHits.of(session).addUntracked(collection.getRole());
+            }
+        }
+        return true;
     }
 
     private boolean isUnchecked(ResultContents contents, SharedSessionContractImplementor session) {
@@ -154,9 +188,12 @@ public final class WriteBackCheck implements WriteBackGuard, PreLoadEventListene
             if (reads.loadType() == LoadEventListener.GET) {
                 hits.onSavedSelect();
             }
-        } else if (resultTime != null
-                && !endsReadOnly(session)
-                && origin.trustsEntity(entity.getRootEntityName(), null)) {
+        } else if (resultTime != null && endsReadOnly(session)) {
+            hits.addUntracked(entity.getEntityName());
+            if (hit != null) {
+                hits.remove(id);
+            }
+        } else if (resultTime != null && origin.trustsEntity(entity.getRootEntityName(), null)) {
             Hit copy = new Hit(
                     id,
                     new FromResult(entity, event.getId(), copy(entity, id, event.getState(), session), resultTime),
@@ -168,9 +205,9 @@ public final class WriteBackCheck implements WriteBackGuard, PreLoadEventListene
         }
     }
 
-    /** Any other read-only session may make an instance writable, or remove it. */
+    /** Such a session is spared the copies. Any other read-only one may well make an instance writable, or remove it. */
     private boolean endsReadOnly(EventSource session) {
-        return session.isDefaultReadOnly() && spring.isReadOnly();
+        return onlyReads(session) && spring.isReadOnly();
     }
 
     /** Also copies the values that the application could edit although they are mapped as immutable. Of a converted value it keeps the columns. */
@@ -220,10 +257,55 @@ public final class WriteBackCheck implements WriteBackGuard, PreLoadEventListene
         boolean isWritten =
                 event.hasDirtyProperties() || event.hasDirtyCollection() || entry.getStatus() == Status.DELETED;
         SessionHits hits = isWritten && entry.isExistsInDatabase() ? SessionHits.find(event.getSession()) : null;
-        Hit hit = hits == null ? null : hits.get(entry.getEntityKey());
+        if (hits == null) {
+            return;
+        }
+        Hit hit = hits.get(entry.getEntityKey());
+        String name = entry.getPersister().getEntityName();
         if (hit != null && hit.isAssembled) {
-            check(event.getSession(), hit);
-            requireFresh(hit);
+            checkBeforeWrite(event.getSession(), hit);
+        } else if (hits.hasUntracked(name)) {
+            throw refuseReadOnlyHit(name, entry.getId());
+        }
+    }
+
+    @Override
+    public void onPreUpdateCollection(PreCollectionUpdateEvent event) {
+        refuseIfUntracked(event);
+    }
+
+    @Override
+    public void onPreRemoveCollection(PreCollectionRemoveEvent event) {
+        refuseIfUntracked(event);
+    }
+
+    private void refuseIfUntracked(AbstractCollectionEvent event) {
+        if (event.getCollection() instanceof PersistentCollection<?> collection
+                && collection.getRole() instanceof String role
+                && collection.getKey() instanceof Object key
+                && event.getSession() instanceof SharedSessionContractImplementor session
+                && SessionHits.find(session) instanceof SessionHits hits
+                && hits.hasUntracked(role)) {
+            throw refuseReadOnlyHit(event.getAffectedOwnerEntityName(), key);
+        }
+    }
+
+    private StaleHitException refuseReadOnlyHit(String entityName, Object id) {
+        trustsReadOnly = false;
+        return StaleHitException.ofReadOnlyHit(entityName, id);
+    }
+
+    private boolean isOpaque(Hit hit) {
+        return hit.source instanceof FromEntry ? mapping.isOpaque(hit.role()) : mapping.isOpaque(hit.entity());
+    }
+
+    private void checkBeforeWrite(SharedSessionContractImplementor session, Hit hit) {
+        if (isOpaque(hit)) {
+            throw refuseReadOnlyHit(hit.entity().getEntityName(), hit.id());
+        }
+        check(session, hit);
+        if (hit.difference instanceof String difference) {
+            throw StaleHitException.ofDifference(hit.entity().getEntityName(), hit.id(), difference);
         }
     }
 
@@ -238,8 +320,7 @@ public final class WriteBackCheck implements WriteBackGuard, PreLoadEventListene
                 || (key.collection() != null
                         && session.getPersistenceContextInternal().isFlushing());
         if (precedesWrite) {
-            check(session, hit);
-            requireFresh(hit);
+            checkBeforeWrite(session, hit);
         } else if (hit.isAssembled && Callers.isLockUpgrade()) {
             check(session, hit); // afterwards, the lock would pass for the transaction's own change
         }
@@ -265,13 +346,14 @@ public final class WriteBackCheck implements WriteBackGuard, PreLoadEventListene
     }
 
     private void check(SharedSessionContractImplementor session, Hit hit) {
-        if (hit.difference != null) {
+        if (hit.difference != null || isOpaque(hit)) {
             return;
         }
         SessionHits hits = SessionHits.of(session);
         HitCheck check = new HitCheck(context, quarantine, mapping, session);
         if (check.canCheck(hit)) {
-            check.run(hits.nextCheck(hit, other -> mayBeWritten(session, other) && check.canCheck(other)));
+            check.run(hits.nextCheck(
+                    hit, other -> mayBeWritten(session, other) && !isOpaque(other) && check.canCheck(other)));
         } else {
             hits.remove(hit.key);
         }
@@ -288,13 +370,6 @@ public final class WriteBackCheck implements WriteBackGuard, PreLoadEventListene
         Object instance = hit.isAssembled ? managed.getEntity(id) : null;
         EntityEntry entry = instance == null ? null : managed.getEntry(instance);
         return entry != null && (entry.getStatus() == Status.MANAGED || entry.getStatus() == Status.DELETED);
-    }
-
-    private static void requireFresh(Hit hit) {
-        String difference = hit.difference;
-        if (difference != null) {
-            throw new StaleHitException(hit.entity().getEntityName(), hit.id(), difference);
-        }
     }
 
     private static Object idOf(SharedSessionContractImplementor session, RegionKey key) {

@@ -40,6 +40,8 @@ import org.hibernate.type.SqlTypes;
 import org.hibernate.type.descriptor.java.Immutability;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A stale hit of an unusual mapping is either compared before it is written back, or served only to a read-only session. */
 @Tag("slow")
@@ -341,5 +343,51 @@ class UnusualWriteBackTest extends WriteBackFixture {
             inn.edits++;
         };
         assertCompared(UnusualWriteBackTest::inn, edit, "update Inn set beds = 2", "beds");
+    }
+
+    private void assertOnlyTheRetryWrites(Consumer<Session> edit) {
+        Consumer<Session> readOnly = session -> {
+            session.setDefaultReadOnly(true);
+            edit.accept(session);
+        };
+        assertThatThrownBy(() -> first.inTransaction(readOnly::accept))
+                .hasMessageContaining("came from the cache in a read-only session");
+        first.inTransaction(readOnly::accept);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aHitThatCannotBeComparedIsNotWrittenOnceItIsWritable(boolean isOfQuery) throws Exception {
+        openTowns(Town.class, Review.class);
+        foreign("insert into Review (id, edits, kind, subject) values (1, 0, 'T', 1)");
+        Function<Session, Review> read =
+                session -> isOfQuery ? query(session, "from Review", Review.class) : session.find(Review.class, 1L);
+        cacheReadOnly(read);
+        foreign("update Review set subject = 2");
+
+        assertOnlyTheRetryWrites(session -> {
+            Review review = read.apply(session);
+            session.setReadOnly(review, false);
+            review.edits++;
+        });
+
+        assertThat(select("select concat(subject, edits) from Review")).isEqualTo("21");
+    }
+
+    @Test
+    void aBagOfACachedQueryIsNotWrittenOnceItIsWritable() throws Exception {
+        openTowns(Town.class);
+        foreign("insert into Town_streets (Town_id, streets) values (1, 'high')");
+        Function<Session, Town> read = session -> query(session, "from Town t join fetch t.streets", Town.class);
+        cacheReadOnly(read);
+        foreign("insert into Town_streets (Town_id, streets) values (1, 'low')");
+
+        assertOnlyTheRetryWrites(session -> {
+            Town town = read.apply(session);
+            session.setReadOnly(town, false);
+            town.streets.add("new");
+        });
+
+        assertThat(select("select count(*) from Town_streets")).isEqualTo("3");
     }
 }

@@ -3,6 +3,7 @@ package io.concordcache.spring.jdbc;
 import static io.concordcache.spring.jdbc.Shop.RAISE;
 import static io.concordcache.spring.jdbc.Shop.price;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.raft.member.StoreRole;
 import io.concordcache.spring.contract.Cluster;
@@ -221,6 +222,33 @@ class JdbcWritesTest {
             shop.awaitHit(price(1), 10);
             new JdbcTemplate((DataSource) AopProxyUtils.getSingletonTarget(shop.source)).update(RAISE);
             assertThat(shop.read(price(1))).isEqualTo(10);
+        });
+    }
+
+    @Test
+    void aResultOfAReadOnlyTransactionIsNotWrittenBackUnchecked() {
+        String url = Shop.database();
+        Function<EntityManager, Product> query =
+                entities -> entities.createQuery("from Article where id = 1", Product.class)
+                        .setHint("org.hibernate.cacheable", true)
+                        .getSingleResult();
+        Function<EntityManager, Object> rename = entities -> {
+            Product product = query.apply(entities);
+            entities.unwrap(Session.class).setReadOnly(product, false);
+            product.name = "chai";
+            entities.flush();
+            return product.price;
+        };
+        Shop.application(url).run(context -> {
+            Shop shop = new Shop(context);
+            shop.transactions.setReadOnly(true);
+            shop.awaitHit(query.andThen(product -> product.price), 10);
+            new JdbcTemplate(new DriverManagerDataSource(url)).update(RAISE);
+
+            assertThatThrownBy(() -> shop.read(rename))
+                    .hasMessageContaining("came from the cache in a read-only session");
+
+            assertThat(shop.read(rename)).isEqualTo(12);
         });
     }
 }
