@@ -38,7 +38,7 @@
       <artifactId>hibernate-core</artifactId>
       <scope>provided</scope>
     </dependency>
-    <!-- used only in Quarkus -->
+    <!-- used only in CDI containers -->
     <dependency>
       <groupId>jakarta.enterprise</groupId>
       <artifactId>jakarta.enterprise.cdi-api</artifactId>

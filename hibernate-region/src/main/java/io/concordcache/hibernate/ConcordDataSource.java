@@ -11,7 +11,7 @@ import javax.sql.DataSource;
 
 /**
  * A data source whose writes invalidate the second-level caches of this application, as Hibernate's own writes do. Use it for a data source that JDBC
- * code shares with Hibernate. Spring Boot and Quarkus do not need it. Thread-safe.
+ * code shares with Hibernate. One that Spring Boot, Quarkus or CDI injects does not need it. Thread-safe.
  *
  * <pre>{@code
  * DataSource observed = ConcordDataSource.wrap(pool);

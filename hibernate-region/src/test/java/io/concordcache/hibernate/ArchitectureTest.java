@@ -100,6 +100,8 @@ class ArchitectureTest {
             .definedBy(ROOT + ".outbox")
             .layer("quarkus")
             .definedBy(ROOT + ".quarkus")
+            .layer("cdi")
+            .definedBy(ROOT + ".cdi")
             .layer("write")
             .definedBy(ROOT + ".write")
             .layer("registry")
@@ -141,6 +143,8 @@ class ArchitectureTest {
                     "write")
             .whereLayer("quarkus")
             .mayOnlyAccessLayers("compat", "config", "jdbc")
+            .whereLayer("cdi")
+            .mayOnlyAccessLayers("compat", "jdbc")
             .whereLayer("write")
             .mayOnlyAccessLayers(
                     "compat",

@@ -120,7 +120,7 @@ public final class ApplicationObserver implements AutoCloseable {
         return "The second-level cache sees the writes on Hibernate's connections, and on "
                 + (observers.stream().anyMatch(each -> each.hasDataSources)
                         ? "the application's data sources"
-                        : "data sources from ConcordDataSource.wrap");
+                        : "data sources from CDI or ConcordDataSource.wrap");
     }
 
     @Override

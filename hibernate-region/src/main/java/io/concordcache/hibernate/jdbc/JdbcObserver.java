@@ -10,7 +10,7 @@ public final class JdbcObserver {
     /** The Hibernate property by which a framework passes the observer of its data sources, or a list of {@code ApplicationObserver}s. */
     public static final String PROPERTY = "io.concordcache.jdbc.observer";
 
-    /** Observes the data sources that the application has wrapped itself. All session factories subscribe to it. */
+    /** Observes the data sources that the application or a CDI container has wrapped. All session factories subscribe to it. */
     public static final JdbcObserver SHARED = new JdbcObserver();
 
     private final Audience audience = new Audience();
@@ -27,6 +27,10 @@ public final class JdbcObserver {
         return connection instanceof DriverConnections.Observed
                 ? connection
                 : ConnectionProxy.of(connection, ConnectionWrites.ofSingle(audience, connection));
+    }
+
+    public boolean hasSubscribers() {
+        return !audience.subscribers().isEmpty();
     }
 
     /** Returns what observes the connections of Hibernate's providers. */

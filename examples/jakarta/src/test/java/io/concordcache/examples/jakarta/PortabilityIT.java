@@ -26,6 +26,8 @@ class PortabilityIT {
                         Rest.class.getPackageName() + "..",
                         "java..",
                         "javax.cache..",
+                        "javax.sql",
+                        "jakarta.annotation",
                         "jakarta.persistence",
                         "jakarta.transaction",
                         "jakarta.inject",

@@ -199,6 +199,14 @@ abstract class ServerContract {
     }
 
     @Test
+    void plainSqlThroughAnInjectedDataSourceIsSeen() throws Exception {
+        first.put("countries/fi", "Finland");
+        assertCached("countries/fi", "Finland");
+        first.put("sql/countries/fi", "Suomi");
+        assertCached("countries/fi", "Suomi");
+    }
+
+    @Test
     void collectionsFollowCommitsAndRollbacks() throws Exception {
         String austria = "countries/at/cities";
         String italy = "countries/it/cities";

@@ -1,14 +1,19 @@
 package io.concordcache.hibernate.compat.jdbc;
 
+import java.io.Serializable;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** Replaces the connections of a data source, and keeps its pool's interfaces. Thread-safe. */
-public final class DataSourceProxy implements InvocationHandler {
+@SuppressWarnings("serial") // serializable if its parts are, as those of a passivated bean
+public final class DataSourceProxy implements InvocationHandler, Serializable {
+    private static final long serialVersionUID = 1;
+
     private final DataSource target;
     private final UnaryOperator<Connection> observer;
 
@@ -19,6 +24,14 @@ public final class DataSourceProxy implements InvocationHandler {
 
     public static DataSource of(DataSource target, UnaryOperator<Connection> observer) {
         return (DataSource) DriverProxies.of(target, new DataSourceProxy(target, observer));
+    }
+
+    /** Returns null unless the data source is such a proxy. */
+    public static @Nullable DataSource targetOf(DataSource source) {
+        return Proxy.isProxyClass(source.getClass())
+                        && Proxy.getInvocationHandler(source) instanceof DataSourceProxy proxy
+                ? proxy.target
+                : null;
     }
 
     @Override
