@@ -1,5 +1,6 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.hibernate.compat.UniqueKeyReferences;
 import io.concordcache.hibernate.compat.event.DeleteListenerAdapter;
 import io.concordcache.hibernate.compat.event.HitRepairListener;
 import io.concordcache.hibernate.config.MicroProfileSettings;
@@ -69,6 +70,7 @@ public final class ConcordIntegrator implements Integrator {
             public void sessionFactoryCreated(SessionFactory factory) {
                 SessionFactoryCache cache = regions.cacheOf(sessionFactory);
                 cache.completeStartup();
+                UniqueKeyReferences.loadWithHits(sessionFactory);
                 LoadedStateRecorder.install(sessionFactory, cache.values().conversions(), cache.writeBackGuard());
             }
         });

@@ -1,5 +1,9 @@
 package io.concordcache.hibernate;
 
+import java.util.function.Consumer;
+import jakarta.persistence.FetchType;
+import jakarta.persistence.JoinColumn;
+import java.util.function.Supplier;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.hibernate.annotations.CacheConcurrencyStrategy.READ_WRITE;
 
@@ -202,6 +206,41 @@ class MappingLimitationsTest {
         int failures;
     }
 
+    @Entity(name = "Badge")
+    @Cache(usage = READ_WRITE)
+    @BatchSize(size = 4)
+    @SQLRestriction("revoked = false")
+    static class Badge {
+        @Id
+        long id;
+
+        @Column(unique = true)
+        String code;
+
+        boolean revoked;
+    }
+
+    @Entity(name = "Porter")
+    @Cache(usage = READ_WRITE)
+    static class Porter {
+        @Id
+        long id;
+
+        @ManyToOne(fetch = FetchType.LAZY)
+        @JoinColumn(referencedColumnName = "code")
+        Badge badge;
+    }
+
+    @Entity(name = "Warden")
+    @Cache(usage = READ_WRITE)
+    static class Warden {
+        @Id
+        long id;
+
+        @ManyToOne
+        Badge badge;
+    }
+
     private final Map<String, ?> cached =
             Map.of("hibernate.cache.concord.store", new LocalStore(System::currentTimeMillis));
 
@@ -260,6 +299,57 @@ class MappingLimitationsTest {
                         .hasSize(1));
             }
         }
+    }
+
+    private SessionFactory openBadges(Map<String, ?> settings) {
+        SessionFactory factory = new Databases().open(settings, Badge.class, Porter.class, Warden.class);
+        factory.inTransaction(session -> {
+            Porter porter = new Porter();
+            Warden warden = new Warden();
+            porter.badge = new Badge();
+            porter.badge.code = "a";
+            warden.badge = porter.badge;
+            List.of(porter.badge, porter, warden).forEach(session::persist);
+        });
+        return factory;
+    }
+
+    @Test
+    void aHitLoadsTheTargetOfALazyReferenceToAUniqueKey() {
+        try (SessionFactory factory = openBadges(cached)) {
+            Supplier<Badge> badge = () -> factory.fromSession(session -> session.find(Porter.class, 0L).badge);
+            assertThat(badge.get().code).isEqualTo("a");
+
+            assertThat(Databases.selects(factory, () -> assertThat(badge.get().code).isEqualTo("a")))
+                    .isZero();
+
+            factory.inTransaction(session -> session.find(Badge.class, 0L).revoked = true);
+            for (int i = 0; i < 2; i++) {
+                assertThat(badge.get()).isNull();
+            }
+        }
+    }
+
+    private List<String> answersWithAHiddenBadge(Map<String, ?> settings) {
+        List<String> answers = new ArrayList<>();
+        Consumer<Warden> record = warden -> answers.add(warden == null ? "no warden" : "badge: " + (warden.badge != null));
+        try (SessionFactory factory = openBadges(settings)) {
+            factory.inSession(session -> record.accept(session.find(Warden.class, 0L)));
+            factory.inTransaction(session -> session.find(Badge.class, 0L).revoked = true);
+            for (int i = 0; i < 2; i++) {
+                factory.inSession(session -> record.accept(session.find(Warden.class, 0L)));
+                factory.inSession(session -> session.createSelectionQuery("from Warden", Warden.class)
+                        .list()
+                        .forEach(record));
+            }
+        }
+        return answers;
+    }
+
+    @Test
+    void aBatchFetchedReferenceToAHiddenRowIsAsWithoutACache() {
+        assertThat(answersWithAHiddenBadge(cached))
+                .isEqualTo(answersWithAHiddenBadge(Map.of("hibernate.cache.use_second_level_cache", "false")));
     }
 
     @Test

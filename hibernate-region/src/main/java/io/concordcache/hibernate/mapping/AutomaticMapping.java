@@ -73,7 +73,7 @@ public record AutomaticMapping(Set<Role> roles, Set<String> queryTables, Set<Str
                 .filter(dependency -> excluded.contains(dependency.table()))
                 .forEach(dependency -> roles.remove(dependency.role()));
         MappingLimitations limitations = new MappingLimitations(metadata, options, Set.copyOf(roles));
-        roles.removeIf(limitations::hasWarning);
+        roles.removeIf(limitations::hasDrawback);
 
         Bindings.roots(metadata).forEach(root -> markEntity(metadata, root, roles));
         metadata.getCollectionBindings().forEach(each -> markCollection(metadata, each, roles));

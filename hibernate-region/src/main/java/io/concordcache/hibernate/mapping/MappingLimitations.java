@@ -63,6 +63,10 @@ public final class MappingLimitations {
     private final Set<String> warnings = new TreeSet<>();
     private final Set<String> queryWarnings = new TreeSet<>();
     private final Set<Role> withWarnings = new HashSet<>();
+
+    /** A hit loads the targets of their references to unique keys one by one, and so may save nothing. */
+    private final Set<Role> withSeparateLoads = new HashSet<>();
+
     private final Set<Role> bypassedRoles = new HashSet<>();
     private final Set<String> bypassedTables = new HashSet<>();
 
@@ -213,10 +217,7 @@ public final class MappingLimitations {
                 && key.isLazy()
                 && !key.isReferenceToPrimaryKey()
                 && key.getNotFoundAction() == null) {
-            warn(
-                    role,
-                    name
-                            + " is lazy and refers to a unique key. Hibernate may load it at once on a miss, but leaves a proxy on a hit. Map it as eager if you rely on the former");
+            withSeparateLoads.add(role);
         }
         PersistentClass target = Bindings.target(metadata, value);
         if (target == null
@@ -270,9 +271,9 @@ public final class MappingLimitations {
         return List.copyOf(queryWarnings);
     }
 
-    /** Returns whether a cached role is read from the database, or its hits can differ from its loads. */
-    boolean hasWarning(Role role) {
-        return withWarnings.contains(role) || isBypassed(role);
+    /** Returns whether a cached role is read from the database, or its hits can differ from its loads or save nothing. */
+    boolean hasDrawback(Role role) {
+        return withWarnings.contains(role) || withSeparateLoads.contains(role) || isBypassed(role);
     }
 
     /** Returns whether the mapping alone suggests that any number of keys may denote one row. */

@@ -68,7 +68,9 @@ public final class ReferenceLayout {
         }
 
         private boolean hasImmediate() {
-            return isImmediate || attributes.stream().anyMatch(Part::hasImmediate);
+            return isImmediate
+ || (ModelInternals.isToOne(mapping) && !ModelInternals.refersToPrimaryKey(mapping))
+ || attributes.stream().anyMatch(Part::hasImmediate);
         }
 
         private boolean hasEager() {

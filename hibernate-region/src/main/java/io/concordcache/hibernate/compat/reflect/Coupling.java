@@ -21,6 +21,7 @@ public enum Coupling {
             "tuple.entity.EntityMetamodel#getGenerators/0"),
     ENTITY_METAMODEL(Need.BEFORE_7_2, "persister.entity.EntityPersister#getEntityMetamodel/0"),
     EVENT_SESSION(Need.ALWAYS, "event.spi.AbstractEvent#getSession/0"),
+    REFERENCE_IS_EAGER(Need.ALWAYS, "type.EntityType#eager"),
     FETCHES(Need.ALWAYS, "sql.results.graph.FetchParent#getFetches/0"),
     SELECT_RESULTS(
             Need.ALWAYS,
