@@ -1,9 +1,5 @@
 package io.concordcache.hibernate;
 
-import java.util.function.Consumer;
-import jakarta.persistence.FetchType;
-import jakarta.persistence.JoinColumn;
-import java.util.function.Supplier;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.hibernate.annotations.CacheConcurrencyStrategy.READ_WRITE;
 
@@ -16,7 +12,9 @@ import jakarta.persistence.DiscriminatorColumn;
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Embeddable;
 import jakarta.persistence.Entity;
+import jakarta.persistence.FetchType;
 import jakarta.persistence.Id;
+import jakarta.persistence.JoinColumn;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.MapsId;
 import jakarta.persistence.OneToOne;
@@ -27,6 +25,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.hibernate.SessionFactory;
 import org.hibernate.annotations.BatchSize;
 import org.hibernate.annotations.Cache;
@@ -320,7 +320,8 @@ class MappingLimitationsTest {
             Supplier<Badge> badge = () -> factory.fromSession(session -> session.find(Porter.class, 0L).badge);
             assertThat(badge.get().code).isEqualTo("a");
 
-            assertThat(Databases.selects(factory, () -> assertThat(badge.get().code).isEqualTo("a")))
+            assertThat(Databases.selects(
+                            factory, () -> assertThat(badge.get().code).isEqualTo("a")))
                     .isZero();
 
             factory.inTransaction(session -> session.find(Badge.class, 0L).revoked = true);
@@ -332,7 +333,8 @@ class MappingLimitationsTest {
 
     private List<String> answersWithAHiddenBadge(Map<String, ?> settings) {
         List<String> answers = new ArrayList<>();
-        Consumer<Warden> record = warden -> answers.add(warden == null ? "no warden" : "badge: " + (warden.badge != null));
+        Consumer<Warden> record =
+                warden -> answers.add(warden == null ? "no warden" : "badge: " + (warden.badge != null));
         try (SessionFactory factory = openBadges(settings)) {
             factory.inSession(session -> record.accept(session.find(Warden.class, 0L)));
             factory.inTransaction(session -> session.find(Badge.class, 0L).revoked = true);

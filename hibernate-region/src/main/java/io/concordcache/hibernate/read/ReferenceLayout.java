@@ -69,8 +69,8 @@ public final class ReferenceLayout {
 
         private boolean hasImmediate() {
             return isImmediate
- || (ModelInternals.isToOne(mapping) && !ModelInternals.refersToPrimaryKey(mapping))
- || attributes.stream().anyMatch(Part::hasImmediate);
+                    || (ModelInternals.isToOne(mapping) && !ModelInternals.refersToPrimaryKey(mapping))
+                    || attributes.stream().anyMatch(Part::hasImmediate);
         }
 
         private boolean hasEager() {

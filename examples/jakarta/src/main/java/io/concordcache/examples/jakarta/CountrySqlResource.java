@@ -1,9 +1,9 @@
 package io.concordcache.examples.jakarta;
 
 import jakarta.annotation.Resource;
-import jakarta.inject.Provider;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
+import jakarta.inject.Provider;
 import jakarta.transaction.Transactional;
 import jakarta.ws.rs.PUT;
 import jakarta.ws.rs.Path;
