@@ -53,6 +53,9 @@ public final class ConversionFinder {
             return null;
         }
         KeyConversion own = isBean ? null : JdkConversions.of(part);
+        if (own == null && !isBean) {
+            own = ContainerProbe.conversionOf(part);
+        }
         if (own != null && wanted.test(own)) {
             return own;
         }

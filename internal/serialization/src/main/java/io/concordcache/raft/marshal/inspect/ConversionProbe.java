@@ -79,6 +79,11 @@ final class ConversionProbe {
     /** The stored fields, except the primitive numbers. */
     private final Field[] fields;
 
+    /** The stored primitive floating-point fields. Only the first instance is probed for them, so that no later search boxes them. */
+    private final List<Field> floats;
+
+    private volatile boolean hasUnprobedFloats;
+
     /** Null unless the class is one of Spring's MIME types. */
     private final @Nullable Field mimeParameters;
 
@@ -103,6 +108,11 @@ final class ConversionProbe {
                         MIME_PARAMETERS.equals(field.getDeclaringClass().getName() + "." + field.getName()))
                 .findAny()
                 .orElse(null);
+        floats = layout.all().stream()
+                .filter(field -> !Modifier.isTransient(field.getModifiers()))
+                .filter(field -> field.getType() == double.class || field.getType() == float.class)
+                .toList();
+        hasUnprobedFloats = shape != null && !floats.isEmpty();
         states = new AtomicIntegerArray(fields.length);
         isSettled = fields.length == 0;
     }
@@ -130,6 +140,9 @@ final class ConversionProbe {
                 && FieldLayout.get(mimeParameters, bean) instanceof Map<?, ?> map
                 && !map.isEmpty()) {
             return List.of(new KeyConversion(Kind.NOTATION, bean.getClass(), mimeParameters.getName()));
+        }
+        if (hasUnprobedFloats && shape != null) {
+            probe(shape, bean);
         }
         for (int i = 0; shape != null && i < fieldCount(); i++) {
             if ((states.get(i) & sortBit(FieldLayout.get(fields[i], bean))) == 0) {
@@ -178,12 +191,16 @@ final class ConversionProbe {
             for (int i = 0; equalsCopy && i < fields.length; i++) {
                 sorts[i] |= probeField(known, values, known.fields().indexOf(fields[i]));
             }
+            if (equalsCopy && hasUnprobedFloats) {
+                floats.forEach(field -> probeField(known, values, known.fields().indexOf(field)));
+            }
         } catch (LinkageError | AssertionError e) {
             // The application's code fails for a copy, so nothing more is known.
         } finally {
             for (int i = 0; i < fields.length; i++) {
                 states.accumulateAndGet(i, sorts[i], (state, added) -> state | added);
             }
+            hasUnprobedFloats = false;
             isSettled = IntStream.range(0, fields.length).allMatch(this::isSettled);
         }
     }

@@ -3,13 +3,17 @@ package io.concordcache.raft.marshal.inspect;
 import io.concordcache.raft.marshal.inspect.KeyConversion.Kind;
 import java.lang.reflect.Array;
 import java.math.BigDecimal;
+import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Date;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,29 +28,32 @@ import org.jspecify.annotations.Nullable;
 
 /** Three values for a field: two that only a converting {@code equals} equates, and one that it still tells from them. */
 record EquivalentValues(Kind kind, Object one, Object equivalent, Object different) {
-    /** How many containers and beans may lie between a field and the value that is varied. */
-    private static final int MAX_DEPTH = 3;
+    /** How many containers and beans may lie between a field and a value that is varied in any case. */
+    private static final int COMPLETE_DEPTH = 3;
 
     /** The most variants of one field, besides those of the plain fields of the bean that it holds. */
     private static final int MAX_VARIANTS = 60;
 
     /** The most variants of a value without parts. */
-    private static final int LEAF_VARIANTS = 5;
+    private static final int LEAF_VARIANTS = 6;
 
     private static final OffsetDateTime TIME = OffsetDateTime.of(2020, 1, 1, 12, 0, 0, 0, ZoneOffset.UTC);
 
     /** Derives the values from the present one where it can, because a record may reject others. */
     static List<EquivalentValues> of(@Nullable Object value, Class<?> declared) {
-        return of(value, declared, 0).toList();
+        return of(value, declared, 0, new ProbeBudget(COMPLETE_DEPTH)).toList();
     }
 
-    private static Stream<EquivalentValues> of(@Nullable Object value, Class<?> declared, int depth) {
+    private static Stream<EquivalentValues> of(
+            @Nullable Object value, Class<?> declared, int depth, ProbeBudget budget) {
         Object sample = value == null ? Variants.sampleOf(declared) : value;
-        if (sample == null || depth > MAX_DEPTH || HibernateObjects.isLazy(sample)) {
+        if (sample == null || !budget.allows(depth) || HibernateObjects.isLazy(sample)) {
             return Stream.empty();
         }
-        return Stream.concat(ofLeaf(sample), ofParts(sample, depth + 1))
-                .filter(values -> declared.isPrimitive() ? sample instanceof Character : values.fit(declared))
+        return Stream.concat(Stream.concat(ofLeaf(sample), ofPrecision(sample)), ofParts(sample, depth + 1, budget))
+                .filter(values -> declared.isPrimitive()
+                        ? sample instanceof Character || values.kind == Kind.PRECISION
+                        : values.fit(declared))
                 .limit(MAX_VARIANTS + LEAF_VARIANTS * fieldCount(sample));
     }
 
@@ -91,6 +98,30 @@ record EquivalentValues(Kind kind, Object one, Object equivalent, Object differe
         return Stream.empty();
     }
 
+    @SuppressWarnings("JavaUtilDate") // applications use Date fields
+    private static Stream<EquivalentValues> ofPrecision(Object value) {
+        return switch (value) {
+            case Double number -> ofPrecision(number, Math.nextUp(number), number + 1000);
+            case Float number -> ofPrecision(number, Math.nextUp(number), number + 1000);
+            case BigDecimal number ->
+                ofPrecision(number, number.add(number.ulp().movePointLeft(20)), number.add(BigDecimal.valueOf(1000)));
+            case Instant _ -> ofTimePrecision(OffsetDateTime::toInstant, ChronoUnit.NANOS);
+            case LocalDateTime _ -> ofTimePrecision(OffsetDateTime::toLocalDateTime, ChronoUnit.NANOS);
+            case OffsetDateTime _ -> ofTimePrecision(time -> time, ChronoUnit.NANOS);
+            case ZonedDateTime _ -> ofTimePrecision(OffsetDateTime::toZonedDateTime, ChronoUnit.NANOS);
+            case Date _ -> ofTimePrecision(time -> Date.from(time.toInstant()), ChronoUnit.MILLIS);
+            default -> Stream.empty();
+        };
+    }
+
+    private static Stream<EquivalentValues> ofTimePrecision(Function<OffsetDateTime, Object> type, ChronoUnit least) {
+        return ofPrecision(type.apply(TIME), type.apply(TIME.plus(1, least)), type.apply(TIME.plusYears(1)));
+    }
+
+    private static Stream<EquivalentValues> ofPrecision(Object one, Object next, Object different) {
+        return Stream.of(new EquivalentValues(Kind.PRECISION, one, next, different));
+    }
+
     private static Stream<EquivalentValues> ofText(String text) {
         String lettered = hasCase(text) ? text : text + "a";
         int[] letters = IntStream.range(0, lettered.length())
@@ -133,29 +164,29 @@ record EquivalentValues(Kind kind, Object one, Object equivalent, Object differe
     }
 
     /** The owner's {@code equals} may also convert the elements of a container, or the fields of a bean. */
-    private static Stream<EquivalentValues> ofParts(Object value, int depth) {
+    private static Stream<EquivalentValues> ofParts(Object value, int depth, ProbeBudget budget) {
         if (ProbedBeans.isBean(value)) {
-            return ofFields(value, depth);
+            return ofFields(value, depth, budget);
         } else if (value instanceof Map<?, ?> map) {
             Map.Entry<?, ?> first = map.entrySet().stream().findFirst().orElse(null);
             return first == null
                     ? Stream.empty()
                     : Stream.concat(
-                            within(first.getKey(), Object.class, depth, key -> mapOf(key, first.getValue())),
-                            within(first.getValue(), Object.class, depth, each -> mapOf(first.getKey(), each)));
+                            within(first.getKey(), Object.class, depth, budget, key -> mapOf(key, first.getValue())),
+                            within(first.getValue(), Object.class, depth, budget, each -> mapOf(first.getKey(), each)));
         }
         Object first = firstElement(value);
         if (first == null) {
             return Stream.empty();
         } else if (value instanceof Object[]) {
             Class<?> component = value.getClass().getComponentType();
-            return within(first, component, depth, element -> {
+            return within(first, component, depth, budget, element -> {
                 Object array = Array.newInstance(component, 1);
                 Array.set(array, 0, element);
                 return array;
             });
         }
-        return within(first, Object.class, depth, element -> {
+        return within(first, Object.class, depth, budget, element -> {
             if (value instanceof Optional) {
                 return Optional.of(element);
             }
@@ -181,7 +212,7 @@ record EquivalentValues(Kind kind, Object one, Object equivalent, Object differe
         return new LinkedHashMap<>(Collections.singletonMap(key, value));
     }
 
-    private static Stream<EquivalentValues> ofFields(Object bean, int depth) {
+    private static Stream<EquivalentValues> ofFields(Object bean, int depth, ProbeBudget budget) {
         ObjectShape shape = ObjectShape.shapeOf(bean.getClass());
         if (shape == null) {
             return Stream.empty();
@@ -194,13 +225,18 @@ record EquivalentValues(Kind kind, Object one, Object equivalent, Object differe
                         values.get(i),
                         shape.fields().get(i).getType(),
                         depth,
+                        budget,
                         value -> ProbedBeans.create(shape, EqualsProbe.replaced(values, i, value))));
     }
 
     /** Omits values that equal each other or have been normalized: that is the doing of their own class, and not of its owner. */
     private static Stream<EquivalentValues> within(
-            @Nullable Object part, Class<?> declared, int depth, Function<Object, @Nullable Object> holder) {
-        return of(part, declared, depth)
+            @Nullable Object part,
+            Class<?> declared,
+            int depth,
+            ProbeBudget budget,
+            Function<Object, @Nullable Object> holder) {
+        return of(part, declared, depth, budget)
                 .flatMap(values -> values.map(holder))
                 .filter(values -> EqualsProbe.holds(() -> !Objects.deepEquals(values.one, values.equivalent)));
     }

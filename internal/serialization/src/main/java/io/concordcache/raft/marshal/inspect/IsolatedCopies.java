@@ -8,6 +8,8 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
 import java.net.URL;
+import java.nio.charset.Charset;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -33,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /** Copies the parts of a key for a record's constructor, which may change them. A copy shares nothing mutable with the original, and may be incomplete. */
 final class IsolatedCopies {
     private static final int COPIED_DEPTH = 3;
-    private static final int MAX_DEPTH = 4;
+    private static final int COMPLETE_DEPTH = 4;
     private static final int MAX_ELEMENTS = 8;
 
     private static final Set<Class<?>> VALUE_TYPES = Set.of(
@@ -48,6 +50,8 @@ final class IsolatedCopies {
             File.class,
             X500Principal.class);
 
+    private final ProbeBudget budget = new ProbeBudget(COMPLETE_DEPTH);
+
     private IsolatedCopies() {}
 
     /** Returns whether this is one of the JDK's immutable value types. */
@@ -59,7 +63,7 @@ final class IsolatedCopies {
     }
 
     /** Returns the values of the fields, with null for what cannot be copied. */
-    static List<@Nullable Object> ofFields(ObjectShape shape, Object bean, int depth) {
+    private List<@Nullable Object> ofFields(ObjectShape shape, Object bean, int depth) {
         List<@Nullable Object> values = shape.read(bean);
         for (int i = 0; i < values.size(); i++) {
             Object copy = of(values.get(i), depth + 1);
@@ -73,7 +77,7 @@ final class IsolatedCopies {
         return values;
     }
 
-    /** Converts the copy of a container to the sorted set, sorted map or queue that a field declares. Returns null if that fails. */
+    /** Converts the copy of a container to the class that a field declares. Returns null if that fails. */
     @SuppressWarnings({"unchecked", "JdkObsolete"
     }) // the copy has elements of the same classes, and a field may declare a LinkedList
     private static @Nullable Object retyped(@Nullable Object copy, @Nullable Object original, Class<?> declared) {
@@ -90,25 +94,28 @@ final class IsolatedCopies {
             } else if (copy instanceof Collection<?> elements) {
                 retyped = new LinkedList<>(elements);
             }
+            if (!declared.isInstance(retyped) && copy != null && original != null) {
+                retyped = SerialCopies.of(original, part -> part);
+            }
             return declared.isInstance(retyped) ? retyped : null;
         } catch (RuntimeException e) { // a comparator may reject an incomplete element
             return null;
         }
     }
 
-    private static @Nullable Object of(@Nullable Object value, int depth) {
+    private @Nullable Object of(@Nullable Object value, int depth) {
         if (value == null || value instanceof Enum || value instanceof Class || isImmutable(value.getClass())) {
             return value;
         }
         try {
-            return depth > MAX_DEPTH || HibernateObjects.isLazy(value) ? null : copy(value, depth);
+            return !budget.allows(depth) || HibernateObjects.isLazy(value) ? null : copy(value, depth);
         } catch (RuntimeException e) {
             return null;
         }
     }
 
     @SuppressWarnings("JavaUtilDate") // applications use Date fields
-    private static @Nullable Object copy(Object value, int depth) {
+    private @Nullable Object copy(Object value, int depth) {
         if (ProbedBeans.isBean(value)) {
             ObjectShape shape = ObjectShape.shapeOf(value.getClass());
             return shape == null ? null : ProbedBeans.create(shape, ofFields(shape, value, depth));
@@ -134,13 +141,16 @@ final class IsolatedCopies {
         } else if (value instanceof Optional<?> optional) {
             return Optional.ofNullable(of(optional.orElse(null), depth + 1));
         }
-        return value instanceof Date date ? date.clone() : null;
+        if (value instanceof Path || value instanceof Charset) {
+            return value; // immutable, but not serializable
+        }
+        return value instanceof Date date ? date.clone() : SerialCopies.of(value, part -> part);
     }
 
     /** Reads the fields, and copies nested beans, so that {@code equals} neither fills a lazy field of the key nor loads an association. */
     static List<@Nullable Object> detachedValues(ObjectShape shape, Object bean, int depth) {
         if (shape.type().isRecord()) {
-            return ofFields(shape, bean, depth);
+            return new IsolatedCopies().ofFields(shape, bean, depth);
         }
         List<@Nullable Object> values = new ArrayList<>();
         for (Field field : shape.fields()) {

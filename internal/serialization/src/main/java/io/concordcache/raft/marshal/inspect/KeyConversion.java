@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A conversion that the {@code equals} of a class applies before it compares, so that equal instances have different stored forms.
  *
- * @param field the converted field; null for a JDK class
+ * @param field the converted field; null for a JDK class or a container
  */
 public record KeyConversion(
         Kind kind, Class<?> type, @Nullable String field) {
@@ -16,6 +16,7 @@ public record KeyConversion(
         SCALE("scale"),
         NUMBER_TYPE("number type"),
         TIME_ZONE("time zone"),
+        PRECISION("last digits"),
 
         /** Several of the others, or what {@code equals} compares is a normal form in another field. */
         NOTATION("notation");

@@ -19,13 +19,19 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.DayOfWeek;
+import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Date;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedList;
 import java.util.List;
 import java.util.Locale;
@@ -197,6 +203,134 @@ class KeyConversionTest {
                     }
                 }))
                 .isEqualTo(Kind.LETTER_CASE);
+    }
+
+    private static Object nested(int levels, Object part) {
+        return levels == 0 ? part : nested(levels - 1, levels % 2 == 0 ? List.of(part) : new Holder(part));
+    }
+
+    private static String innermost(Object part) {
+        return switch (part) {
+            case Holder holder -> innermost(holder.part);
+            case List<?> list -> innermost(list.getFirst());
+            default -> (String) part;
+        };
+    }
+
+    record Deep(Object part) implements Serializable {
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Deep that && innermost(part).equalsIgnoreCase(innermost(that.part));
+        }
+
+        @Override
+        public int hashCode() {
+            return 0;
+        }
+    }
+
+    @Test
+    void anOwnerMayReachThroughManyParts() {
+        assertThat(kindOf(new Deep(nested(12, "ann")))).isEqualTo(Kind.LETTER_CASE);
+        assertThat(kindOf(new Key<>(nested(12, "ann")) {
+                    @Override
+                    Object compared() {
+                        return lower(innermost(value));
+                    }
+                }))
+                .isEqualTo(Kind.LETTER_CASE);
+    }
+
+    static class Words extends ArrayList<String> {}
+
+    static final class CaselessWords extends Words {
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof CaselessWords && toString().equalsIgnoreCase(other.toString());
+        }
+
+        @Override
+        public int hashCode() {
+            return size();
+        }
+    }
+
+    static final class TrimmedValues extends HashMap<Integer, String> {
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof TrimmedValues that
+                    && get(1).strip().equals(that.get(1).strip());
+        }
+
+        @Override
+        public int hashCode() {
+            return size();
+        }
+    }
+
+    @Test
+    void anApplicationsCollectionMayConvertItsElements() {
+        Words plain = new Words();
+        Words caseless = new CaselessWords();
+        for (String word : List.of("12", "ann")) {
+            List.of(plain, caseless).forEach(words -> words.add(word));
+            assertThat(kindOf(plain)).isNull();
+            assertThat(kindOf(new Holder(caseless))).isEqualTo(Kind.LETTER_CASE);
+        }
+        TrimmedValues map = new TrimmedValues();
+        map.put(1, "ann");
+        assertThat(kindOf(map)).isEqualTo(Kind.WHITE_SPACE);
+    }
+
+    record Upload(String name, Path folder, InetAddress host, BitSet flags) {
+        Upload {
+            Stream.of(folder, host).forEach(Objects::requireNonNull);
+            flags.flip(0);
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Upload that && name.equalsIgnoreCase(that.name);
+        }
+
+        @Override
+        public int hashCode() {
+            return 0;
+        }
+    }
+
+    @Test
+    void aRecordMayRequireOtherObjectsOfTheJdk() {
+        Upload upload = new Upload("Ann", Path.of("a"), InetAddress.getLoopbackAddress(), new BitSet());
+        assertThat(kindOf(upload)).isEqualTo(Kind.LETTER_CASE);
+        assertThat(upload.flags.get(0)).isTrue();
+    }
+
+    record Latitude(double degrees) implements Serializable {
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Latitude that && Math.round(degrees * 100) == Math.round(that.degrees * 100);
+        }
+
+        @Override
+        public int hashCode() {
+            return 0;
+        }
+    }
+
+    record Exact(double degrees, float height, Instant time, Date date) implements Serializable {}
+
+    @Test
+    void roundingIsAConversion() {
+        Key<Instant> day = new Key<>(Instant.EPOCH) {
+            @Override
+            Object compared() {
+                return value.truncatedTo(ChronoUnit.DAYS);
+            }
+        };
+        assertThat(List.of(new Latitude(52.5), day))
+                .allSatisfy(key -> assertThat(kindOf(key)).isEqualTo(Kind.PRECISION));
+        assertThat(kindOf(new Exact(52.5, 0, Instant.EPOCH, new Date(0)))).isNull();
     }
 
     /** Its {@code equals} is final like a generated one, and fails for null. */
