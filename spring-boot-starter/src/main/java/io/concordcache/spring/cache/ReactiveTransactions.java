@@ -139,6 +139,7 @@ final class ReactiveTransactions {
 
         private Completion(CacheTransaction.Mode mode) {
             this.scope = coordinator.begin(mode, null, all.oldestStart().orElseGet(coordinator::mark));
+            scope.watchWrites(() -> true); // R2DBC does not tell whether a read-only connection refuses them
         }
 
         private boolean belongsTo(TransactionCoordinator application) {

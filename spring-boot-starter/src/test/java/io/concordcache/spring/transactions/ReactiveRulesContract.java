@@ -112,7 +112,7 @@ abstract class ReactiveRulesContract extends SpringLocksContract {
     }
 
     @Test
-    public void aReadOnlyReactiveTransactionSharesItsLoadsUnlessItsSnapshotIsOutdated() {
+    public void aReadOnlyReactiveTransactionStoresItsLoadsAtTheCommitUnlessItsSnapshotIsOutdated() {
         DefaultTransactionDefinition readOnly = new DefaultTransactionDefinition();
         readOnly.setReadOnly(true);
         String changed = newKey();
@@ -120,8 +120,11 @@ abstract class ReactiveRulesContract extends SpringLocksContract {
         TransactionalOperator.create(reactive(), readOnly)
                 .transactional(step(() -> methods.evict(changed, NOTHING))
                         .then(Mono.defer(() -> load(changed, "old").then(load(unchanged, "loaded"))))
-                        .then(step(() -> assertThat(read(unchanged)).isEqualTo("loaded"))))
+                        .then(step(() -> assertThat(prices().get(unchanged))
+                                .as("it may have written")
+                                .isNull())))
                 .block();
+        assertThat(read(unchanged)).isEqualTo("loaded");
         assertIsReloaded(changed, "after the snapshot");
     }
 
