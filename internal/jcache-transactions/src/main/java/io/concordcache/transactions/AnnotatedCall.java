@@ -49,6 +49,9 @@ public final class AnnotatedCall {
     /** Whether a commit in the method has changed an entity, of which the method's result may have copied the earlier state. */
     private volatile boolean hasOutdatedCopies;
 
+    /** Tests a DTO against the entities of the method's last commit; null without one. */
+    private @Nullable Predicate<VersionCopy> isOlderCopy;
+
     /** The method's own database transaction while it lasts. It borrows the locks, so that they do not refuse its values. */
     private @Nullable CacheTransaction borrower;
 
@@ -345,6 +348,9 @@ public final class AnnotatedCall {
         if (holder != null && hasOutdatedCopies) {
             holder.dropCopies();
         }
+        if (holder != null && isOlderCopy != null) {
+            holder.dropVersions(isOlderCopy);
+        }
         isLocked = false;
         isComplete = true;
         CacheTransaction held = own;
@@ -385,6 +391,7 @@ public final class AnnotatedCall {
     synchronized void beforeCommit(CacheTransaction inner) {
         if (hasChanges()) {
             inner.onFlushedChange(() -> hasOutdatedCopies = true);
+            isOlderCopy = inner.findOlderCopies();
         }
         if (inner.equals(borrower)) {
             takeLocksBack(inner);

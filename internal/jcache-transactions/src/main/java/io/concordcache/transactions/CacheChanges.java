@@ -223,6 +223,15 @@ final class CacheChanges {
         values.values().removeIf(CacheChanges::isCopy);
     }
 
+    void dropVersions(Predicate<VersionCopy> isOlder) {
+        values.values().removeIf(own -> own instanceof GuardedPut put && put.value.hasVersion(isOlder));
+    }
+
+    boolean hasVersions() {
+        return values.values().stream()
+                .anyMatch(own -> own instanceof GuardedPut put && put.value.hasVersion(_ -> true));
+    }
+
     private static boolean isCopy(@Nullable Value own) {
         return own instanceof GuardedPut put && put.value.isCopy();
     }

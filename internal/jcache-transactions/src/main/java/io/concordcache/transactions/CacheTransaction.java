@@ -335,6 +335,16 @@ public final class CacheTransaction {
         });
     }
 
+    /** See {@link PersistenceContexts#findOlderCopies}. Call on the transaction's thread. */
+    Predicate<VersionCopy> findOlderCopies() {
+        return contexts.findOlderCopies();
+    }
+
+    /** Keeps the puts of DTOs with such a version from being stored. */
+    void dropVersions(Predicate<VersionCopy> isOlder) {
+        runLocked(() -> caches.values().forEach(changes -> changes.dropVersions(isOlder)));
+    }
+
     /** Runs the action if a later flush changes an entity. Call on the transaction's thread. */
     void onFlushedChange(Runnable action) {
         runLocked(() -> {
@@ -512,7 +522,12 @@ public final class CacheTransaction {
 
     /** Asks which entities of its values are managed, while their persistence contexts are open. */
     void inspectEntities() {
-        runLocked(() -> caches.values().forEach(CacheChanges::beforeCommit));
+        runLocked(() -> {
+            if (caches.values().stream().anyMatch(CacheChanges::hasVersions)) {
+                dropVersions(findOlderCopies());
+            }
+            caches.values().forEach(CacheChanges::beforeCommit);
+        });
     }
 
     /** Makes sure that the locks are held during the commit, as far as the store is available. Never fails. */

@@ -93,6 +93,7 @@ final class EntityTracker {
     private final long maxNodes;
     private final List<Node> nodes = new ArrayList<>();
     private final List<Owner> owners = new ArrayList<>();
+    private final List<VersionCopy> versionCopies = new ArrayList<>(0);
 
     // An object that an entity shares with another part of the value is recorded for both.
     private final Set<Object> owned = Collections.newSetFromMap(new IdentityHashMap<>(2));
@@ -128,6 +129,11 @@ final class EntityTracker {
 
     boolean hasEntities() {
         return owners.stream().anyMatch(owner -> owner.entity != null);
+    }
+
+    /** Returns the versions in objects that no entity owns. */
+    List<VersionCopy> versionCopies() {
+        return versionCopies;
     }
 
     private void attempt(Runnable inspection) {
@@ -166,6 +172,8 @@ final class EntityTracker {
                 owner = newOwner(object, status);
                 owned.add(object);
                 others.add(object);
+            } else if (owner == null && !layout.versions().isEmpty()) {
+                recordVersions(object, layout);
             }
             if (!layout.generated().isEmpty()) {
                 nodes.add(new Node(Kind.GENERATED, owner, () -> ObjectParts.read(object, layout.generated())));
@@ -174,6 +182,15 @@ final class EntityTracker {
         }
         Kind kind = owner == null && ObjectParts.isContainer(object) ? Kind.ELEMENTS : Kind.STATE;
         nodes.add(new Node(kind, owner, () -> ObjectParts.of(object)));
+    }
+
+    private void recordVersions(Object copy, ObjectLayout layout) {
+        List<@Nullable Object> ids = ObjectParts.read(copy, layout.id());
+        for (Object version : ObjectParts.read(copy, layout.versions())) {
+            if (VersionCopy.rankOf(version) instanceof Long rank) {
+                versionCopies.add(new VersionCopy(ids.isEmpty() ? null : VersionCopy.idOf(ids.getFirst()), rank));
+            }
+        }
     }
 
     private void recordUnmapped(Supplier<@Nullable List<@Nullable Object>> field) {

@@ -19,9 +19,17 @@ import java.util.stream.Stream;
  * @param unmapped the fields that are cached but never flushed
  * @param state the other fields
  * @param isJdkContainer whether it inherits its elements from a collection or map of the JDK
+ * @param versions the fields that are named like a version
+ * @param id the fields of that name
  */
 record ObjectLayout(
-        boolean isEntity, boolean isJdkContainer, List<Field> generated, List<Field> unmapped, List<Field> state) {
+        boolean isEntity,
+        boolean isJdkContainer,
+        List<Field> generated,
+        List<Field> unmapped,
+        List<Field> state,
+        List<Field> versions,
+        List<Field> id) {
     private static final Set<String> GENERATED = Set.of(
             "Version",
             "GeneratedValue",
@@ -77,7 +85,19 @@ record ObjectLayout(
         boolean isJdkContainer = !Modifier.isAbstract(owner.getModifiers())
                 && (Collection.class.isAssignableFrom(owner) || Map.class.isAssignableFrom(owner))
                 && !declares(type, Set.of("toArray", "entrySet"));
-        return new ObjectLayout(isEntity, isJdkContainer, generated, unmapped, state);
+        List<Field> stored = Stream.concat(generated.stream(), state.stream()).toList();
+        return new ObjectLayout(
+                isEntity,
+                isJdkContainer,
+                generated,
+                unmapped,
+                state,
+                named(stored, "version|.*Version"),
+                named(stored, "id"));
+    }
+
+    private static List<Field> named(List<Field> fields, String pattern) {
+        return fields.stream().filter(field -> field.getName().matches(pattern)).toList();
     }
 
     private static boolean declares(Class<?> type, Set<String> methods) {

@@ -7,6 +7,7 @@ import java.util.ConcurrentModificationException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +67,13 @@ final class PendingValue {
     /** Returns whether it is an annotation's put without entities, such as a DTO. It does not follow what a flush sets, such as a version. */
     boolean isCopy() {
         return origin == Origin.ANNOTATION_PUT && (entities == null || !entities.hasEntities());
+    }
+
+    /** Returns whether it is an annotation's put of a DTO with a matching version. */
+    boolean hasVersion(Predicate<VersionCopy> matches) {
+        return origin == Origin.ANNOTATION_PUT
+                && entities != null
+                && entities.versionCopies().stream().anyMatch(matches);
     }
 
     void beforeCommit() {

@@ -2,6 +2,7 @@ package io.concordcache.transactions;
 
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /** The JPA persistence contexts of the calling thread, as far as an adapter can see them. */
 public interface PersistenceContexts {
@@ -28,5 +29,13 @@ public interface PersistenceContexts {
      */
     default boolean watchFlushes(BooleanSupplier isNeeded, Runnable onChange, Future<?> end) {
         return false;
+    }
+
+    /**
+     * Returns a test of whether a copy may be older than its entity, apart from the flushes that {@link #watchFlushes} reports. Call before the
+     * commit. Never throws. The commit of an invisible context may increment any version.
+     */
+    default Predicate<VersionCopy> findOlderCopies() {
+        return _ -> VersionCopy.HAS_JPA;
     }
 }

@@ -10,6 +10,9 @@ import io.concordcache.transactions.TransactionRulesContract;
 import jakarta.enterprise.inject.se.SeContainer;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.UserTransaction;
+import java.io.Serializable;
+import java.util.List;
+import java.util.function.BiConsumer;
 import javax.transaction.xa.XAException;
 import org.jboss.weld.environment.se.Weld;
 import org.junit.jupiter.api.Nested;
@@ -74,6 +77,26 @@ class JtaRulesTest {
     class OnASingleNode extends Rules {
         OnASingleNode() {
             super(StoreRole.SINGLE_NODE);
+        }
+
+        record Dto(long id, int version) implements Serializable {}
+
+        record Unversioned(long id, int price) implements Serializable {}
+
+        @Test
+        void aDtoWithAVersionIsNotStoredByACommitThatMayFlush() {
+            for (BiConsumer<String, Object> put : List.<BiConsumer<String, Object>>of(
+                    (key, value) -> methods.transactionalPut(key, value, NOTHING),
+                    (key, value) -> methods.put(key, value, () -> methods.newTransaction(NOTHING)))) {
+                String key = newKey();
+                put.accept(key, List.of(new Dto(1, 0)));
+                assertIsReloaded(key, "versioned");
+                put.accept(key, new Unversioned(1, 0));
+                assertThat(read(key)).isEqualTo(new Unversioned(1, 0));
+            }
+            String key = newKey();
+            methods.put(key, new Dto(1, 0), NOTHING);
+            assertThat(read(key)).as("without a transaction").isEqualTo(new Dto(1, 0));
         }
     }
 

@@ -1,9 +1,11 @@
 package io.concordcache.spring.cache;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.concordcache.spring.compat.EntityVersions;
 import io.concordcache.spring.compat.FlushWatcher;
 import io.concordcache.spring.compat.SpringCheck;
 import io.concordcache.transactions.PersistenceContexts;
+import io.concordcache.transactions.VersionCopy;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.metamodel.EntityType;
@@ -11,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.hibernate.Session;
 import org.slf4j.LoggerFactory;
@@ -61,6 +64,30 @@ final class BoundEntityManagers implements PersistenceContexts {
             }
         }
         return isWatched;
+    }
+
+    @Override
+    public Predicate<VersionCopy> findOlderCopies() {
+        Predicate<VersionCopy> isOlder = _ -> false;
+        for (Object resource :
+                TransactionSynchronizationManager.getResourceMap().values()) {
+            if (resource instanceof EntityManagerHolder holder) {
+                isOlder = isOlder.or(findOlderCopies(holder.getEntityManager()));
+            }
+        }
+        return isOlder;
+    }
+
+    private static Predicate<VersionCopy> findOlderCopies(EntityManager manager) {
+        try {
+            if (SpringCheck.HAS_HIBERNATE
+                    && EntityVersions.findOlderCopies(manager) instanceof Predicate<VersionCopy> found) {
+                return found;
+            }
+        } catch (RuntimeException | LinkageError e) {
+            LoggerFactory.getLogger(BoundEntityManagers.class).debug("An entity manager could not be inspected", e);
+        }
+        return _ -> true;
     }
 
     /** Asking about any other class would throw, and may mark the transaction for rollback. */

@@ -140,6 +140,8 @@ class ReturnedValuesTest {
         }
     }
 
+    record CardDto(Long id, int version) implements Serializable {}
+
     record Page(List<?> content, Date printed) {}
 
     @Nested
@@ -357,6 +359,24 @@ class ReturnedValuesTest {
             assertThat(Stream.of("versioned", "plain", "entity").map(key -> methods.get(key, () -> "miss")))
                     .map(Object::toString)
                     .containsExactly("miss", "Bea", "[4713 v2]");
+        }
+
+        @Test
+        void aDtoIsStoredOnlyIfItHasTheVersionOfItsMethodsFlush() {
+            for (BiConsumer<Object, Runnable> put : List.<BiConsumer<Object, Runnable>>of(
+                    (dto, body) -> methods.transactionalPut("dto", dto, body),
+                    (dto, body) -> methods.newTransaction(() -> methods.put("dto", dto, body)))) {
+                for (int version : new int[] {0, 1}) {
+                    Card card = new Card();
+                    methods.newTransaction(() -> entities.persist(card));
+                    CardDto dto = new CardDto(card.id, version);
+                    put.accept(dto, () -> {
+                        entities.find(Card.class, card.id).number = "4712";
+                        entities.flush();
+                    });
+                    assertThat(methods.get("dto", () -> "miss")).isEqualTo(version == 1 ? dto : "miss");
+                }
+            }
         }
 
         @Test

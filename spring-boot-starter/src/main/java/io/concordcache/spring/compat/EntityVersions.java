@@ -1,0 +1,35 @@
+package io.concordcache.spring.compat;
+
+import io.concordcache.transactions.VersionCopy;
+import jakarta.persistence.EntityManager;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.SessionImplementor;
+import org.jspecify.annotations.Nullable;
+
+/** Compares DTOs with the versions of a session's entities. Loaded only with Hibernate. */
+public final class EntityVersions {
+    private EntityVersions() {}
+
+    /**
+     * Returns a test of whether a copy is older than an entity with its id is now or, without such an entity, than any. Returns null for
+     * another JPA provider.
+     */
+    public static @Nullable Predicate<VersionCopy> findOlderCopies(EntityManager manager) {
+        if (!(manager.getDelegate() instanceof SessionImplementor session)) {
+            return null;
+        }
+        Map<@Nullable String, Long> byId = new HashMap<>();
+        for (Map.Entry<Object, EntityEntry> each :
+                session.getPersistenceContextInternal().reentrantSafeEntityEntries()) {
+            EntityEntry entry = each.getValue();
+            if (entry.getVersion() != null && VersionCopy.rankOf(entry.getVersion()) instanceof Long rank) {
+                byId.merge(VersionCopy.idOf(entry.getId()), rank, Math::max);
+            }
+        }
+        long newest = byId.values().stream().reduce(Long.MIN_VALUE, Math::max);
+        return copy -> copy.rank() < (copy.id() == null ? newest : byId.getOrDefault(copy.id(), newest));
+    }
+}
