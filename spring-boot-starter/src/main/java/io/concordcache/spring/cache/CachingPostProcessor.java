@@ -5,21 +5,28 @@ import io.concordcache.raft.node.DetachedContext;
 import io.concordcache.spring.compat.Guard;
 import io.concordcache.spring.compat.GuardReport;
 import io.concordcache.spring.compat.ObservedResolvers;
+import io.concordcache.spring.compat.WovenAspects;
 import io.concordcache.transactions.TieredPools;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.aopalliance.aop.Advice;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AbstractBeanFactoryPointcutAdvisor;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.SingletonBeanRegistry;
 import org.springframework.cache.interceptor.BeanFactoryCacheOperationSourceAdvisor;
 import org.springframework.cache.interceptor.CacheAspectSupport;
 import org.springframework.cache.interceptor.CacheErrorHandler;
@@ -28,6 +35,7 @@ import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
 import org.springframework.cache.jcache.JCacheCacheManager;
 import org.springframework.cache.jcache.interceptor.BeanFactoryJCacheOperationSourceAdvisor;
 import org.springframework.cache.jcache.interceptor.DefaultJCacheOperationSource;
+import org.springframework.cache.jcache.interceptor.JCacheAspectSupport;
 import org.springframework.cache.jcache.interceptor.JCacheInterceptor;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -67,6 +75,9 @@ public final class CachingPostProcessor
     /** The interceptors that Concord could not replace, with their guards. */
     private final Map<CacheAspectSupport, DelegatingCacheInterceptor> adopted = new ConcurrentHashMap<>();
 
+    /** For each new guard of an aspect, declares the result types of a class. Woven beans have no advisor that would show them. */
+    private final Queue<Consumer<Class<?>>> wovenDeclarations = new ConcurrentLinkedQueue<>();
+
     private volatile Supplier<CacheErrorHandler> springHandler = SimpleCacheErrorHandler::new;
     private volatile Supplier<CacheErrorHandler> jcacheHandler = SimpleCacheErrorHandler::new;
 
@@ -93,6 +104,7 @@ public final class CachingPostProcessor
 
     @Override
     public void afterSingletonsInstantiated() {
+        declareWovenMethods(beans);
         if (!managers.isEmpty()) {
             transactions.findPrimaries();
         }
@@ -120,11 +132,16 @@ public final class CachingPostProcessor
 
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
-        Object used = Guard.canReplace(bean) ? guardOf(bean, name) : bean;
-        if (used instanceof CacheInterceptor interceptor) {
+        Object used = Guard.canReplace(bean)
+                ? guardOf(bean, name)
+                : WovenAspects.isAspect(bean) ? redirect(bean, collaborators) : bean;
+        if (used instanceof CacheAspectSupport interceptor) {
             springHandler = interceptor::getErrorHandler;
-        } else if (used instanceof JCacheInterceptor interceptor) {
+        } else if (used instanceof JCacheAspectSupport interceptor) {
             jcacheHandler = interceptor::getErrorHandler;
+        }
+        if (WovenAspects.isRedirected(used)) {
+            return used;
         }
         if (used instanceof CacheAspectSupport own && !(used instanceof Guard)) {
             adopted.put(own, new DelegatingCacheInterceptor(own, collaborators)); // it is inspected after its advisor
@@ -148,6 +165,45 @@ public final class CachingPostProcessor
         return used;
     }
 
+    private Object redirect(Object aspect, Collaborators ofContext) {
+        return WovenAspects.redirect(aspect, used -> {
+            transactions.ignoreDeclarations();
+            if (used instanceof CacheAspectSupport spring) {
+                GuardedCacheInterceptor guard = new GuardedCacheInterceptor(spring, ofContext);
+                wovenDeclarations.add(guard::declareResultTypes);
+                return guard;
+            }
+            GuardedJCacheInterceptor guard =
+                    new GuardedJCacheInterceptor((JCacheAspectSupport) used, transactions, resultTypes);
+            guard.afterPropertiesSet();
+            wovenDeclarations.add(guard::declareResultTypes);
+            return guard;
+        });
+    }
+
+    private void declareWovenMethods(SingletonBeanRegistry context) {
+        while (wovenDeclarations.poll() instanceof Consumer<Class<?>> declare) {
+            Stream.of(context.getSingletonNames())
+                    .map(context::getSingleton)
+                    .filter(Objects::nonNull)
+                    .map(AopProxyUtils::ultimateTargetClass)
+                    .forEach(declare);
+        }
+    }
+
+    private void adoptAspect(Object aspect, ConfigurableListableBeanFactory child) {
+        if (aspect instanceof JCacheAspectSupport jcache) {
+            guardSource(jcache, child);
+        }
+        Object used = redirect(aspect, collaborators.in(child));
+        if (used instanceof CacheAspectSupport spring) {
+            spring.afterSingletonsInstantiated();
+        }
+        if (WovenAspects.isRedirected(used) && !WovenAspects.isRedirected(aspect)) {
+            guards.exempt(aspect); // the child keeps it as a bean
+        }
+    }
+
     /** Lets the advisors of a child context call guards. No post-processor of its parent has seen its beans. */
     private void adoptChild(ConfigurableListableBeanFactory child) {
         Map<String, Object> singletons = new LinkedHashMap<>();
@@ -161,8 +217,11 @@ public final class CachingPostProcessor
                 guards.exempt(advisor.getAdvice());
                 advisor.setAdvice(guard);
                 hasGuards = true;
+            } else if (WovenAspects.isAspect(bean) && !WovenAspects.isRedirected(bean)) {
+                adoptAspect(bean, child);
             }
         }
+        declareWovenMethods(child);
         if (hasGuards) { // the additional advisor also makes a proxy forget its chains of interceptors
             BeanPostProcessor capture = new ResultCapturePostProcessor();
             singletons.forEach((name, bean) -> capture.postProcessAfterInitialization(bean, name));
@@ -179,17 +238,20 @@ public final class CachingPostProcessor
             return ObservedResolvers.isInstalled(own) ? guard : null;
         }
         if (advice instanceof JCacheInterceptor own) {
-            if (own.getCacheOperationSource() instanceof DefaultJCacheOperationSource source
-                    && Guard.canReplace(source)) {
-                GuardedJCacheOperationSource guarded = new GuardedJCacheOperationSource(
-                        source, child, errors.with(own::getErrorHandler), collaborators.wrapped());
-                guarded.afterSingletonsInstantiated();
-                own.setCacheOperationSource(guarded);
-                guards.exempt(source);
-            }
+            guardSource(own, child);
             return new DelegatingJCacheInterceptor(own, collaborators);
         }
         return null;
+    }
+
+    private void guardSource(JCacheAspectSupport own, ConfigurableListableBeanFactory child) {
+        if (own.getCacheOperationSource() instanceof DefaultJCacheOperationSource source && Guard.canReplace(source)) {
+            GuardedJCacheOperationSource guarded = new GuardedJCacheOperationSource(
+                    source, child, errors.with(own::getErrorHandler), collaborators.wrapped());
+            guarded.afterSingletonsInstantiated();
+            own.setCacheOperationSource(guarded);
+            guards.exempt(source);
+        }
     }
 
     /** An interceptor of a child context is not retained. */

@@ -13,7 +13,7 @@ import org.springframework.cache.interceptor.CacheOperationInvoker;
 import org.springframework.cache.interceptor.CacheOperationInvoker.ThrowableWrapper;
 
 /**
- * Guards an interceptor that Concord cannot replace, such as the application's subclass or AspectJ's aspect. That one still handles the annotations,
+ * Guards an interceptor that Concord cannot replace, such as the application's subclass. That one still handles the annotations,
  * but gets views of the caches. Keys are locked ahead only where an advisor calls this interceptor in its place. Thread-safe.
  */
 @SuppressWarnings("serial") // as its superclass
@@ -33,16 +33,19 @@ final class DelegatingCacheInterceptor extends GuardedCacheInterceptor {
         MethodInterceptor interceptor = (MethodInterceptor) own;
         Method method = invocation.getMethod();
         Object target = Objects.requireNonNull(invocation.getThis());
-        if (needsOwnLookup(method, target)) {
+        boolean lacksOwnLookup = needsOwnLookup(method, target);
+        if (lacksOwnLookup && !changesCaches(method, target)) {
             return interceptor.invoke(invocation);
         }
         try {
-            return guard(
-                    invokerOf(invocation),
-                    target,
-                    method,
-                    invocation.getArguments(),
-                    locking -> handle(interceptor, invocation, locking));
+            return guard(invokerOf(invocation), target, method, invocation.getArguments(), locking -> {
+                if (lacksOwnLookup) {
+                    Objects.requireNonNull(Objects.requireNonNull(InvocationScope.current())
+                                    .writes())
+                            .expectSpringsLookup();
+                }
+                return handle(interceptor, invocation, locking);
+            });
         } catch (ThrowableWrapper e) {
             throw e.getOriginal();
         }

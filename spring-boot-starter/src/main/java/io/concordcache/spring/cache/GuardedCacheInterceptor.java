@@ -85,13 +85,18 @@ class GuardedCacheInterceptor extends CacheInterceptor implements Guard {
         };
     }
 
-    /** Returns whether a guarded call of the method depends on this class's {@link #getOperationContext}. */
+    /** Returns whether this class's {@link #getOperationContext} changes how Spring looks for the method's result. */
     final boolean needsOwnLookup(Method method, Object target) {
         AsyncType type = asyncTypes.of(method);
         return type != null
                 && (type.isSuspending() || type.lookupSignature() != null)
                 && operationsOf(method, AopProxyUtils.ultimateTargetClass(target)).stream()
                         .anyMatch(CacheableOperation.class::isInstance);
+    }
+
+    final boolean changesCaches(Method method, Object target) {
+        return !operationsOf(method, AopProxyUtils.ultimateTargetClass(target)).stream()
+                .allMatch(CacheableOperation.class::isInstance);
     }
 
     private Collection<CacheOperation> operationsOf(Method method, Class<?> targetClass) {

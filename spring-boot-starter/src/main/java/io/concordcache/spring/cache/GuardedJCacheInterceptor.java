@@ -10,6 +10,7 @@ import javax.cache.annotation.CacheRemoveAll;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.cache.interceptor.CacheOperationInvoker;
+import org.springframework.cache.jcache.interceptor.JCacheAspectSupport;
 import org.springframework.cache.jcache.interceptor.JCacheInterceptor;
 import org.springframework.cache.jcache.interceptor.JCacheOperation;
 
@@ -21,7 +22,7 @@ class GuardedJCacheInterceptor extends JCacheInterceptor implements Guard {
 
     /** Takes the place of an interceptor that is not initialized yet. */
     GuardedJCacheInterceptor(
-            JCacheInterceptor original, TransactionTracker transactions, ResultTypeRegistry resultTypes) {
+            JCacheAspectSupport original, TransactionTracker transactions, ResultTypeRegistry resultTypes) {
         super(original::getErrorHandler);
         setCacheOperationSource(original.getCacheOperationSource());
         this.transactions = transactions;

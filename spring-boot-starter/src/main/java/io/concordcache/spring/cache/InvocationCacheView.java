@@ -448,7 +448,7 @@ final class InvocationCacheView implements Cache {
 
     /** If the write blocks, Spring sees the failure and calls the handler itself. */
     private void writeEarly(Runnable write, Consumer<RuntimeException> handler) {
-        if (invocation != null && invocation.mustQueue()) {
+        if (invocation != null && invocation.mustQueueEarly()) {
             invocation.queueEarly(handled(write, handler), pool);
         } else {
             write.run();

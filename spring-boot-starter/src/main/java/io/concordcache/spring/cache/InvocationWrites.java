@@ -53,6 +53,9 @@ final class InvocationWrites implements AsyncType.PendingWrites {
     /** Set while the calling thread resolves the caches. */
     private boolean usesConcord;
 
+    /** Whether Spring's lookup blocks even on an event loop, and so would overtake a queued write. Set by the calling thread. */
+    private boolean hasBlockingLookup;
+
     /** Lets a hit skip the lock. */
     private volatile boolean hasQueued;
 
@@ -84,6 +87,11 @@ final class InvocationWrites implements AsyncType.PendingWrites {
     @Override
     public boolean hasQueued() {
         return hasQueued;
+    }
+
+    /** Declares that an interceptor which Concord cannot replace makes the lookup. */
+    void expectSpringsLookup() {
+        hasBlockingLookup = isSuspending();
     }
 
     void usesConcord() {
@@ -217,6 +225,11 @@ final class InvocationWrites implements AsyncType.PendingWrites {
     /** Whether the calling thread must not wait for a write. */
     boolean mustQueue() {
         return isAsynchronous() && EventLoops.isCurrent();
+    }
+
+    /** Like {@link #mustQueue}, for a write that precedes the lookup. */
+    boolean mustQueueEarly() {
+        return mustQueue() && !hasBlockingLookup;
     }
 
     /** Runs a write after those before it, even if they have failed. The first failure fails the call. */

@@ -32,6 +32,7 @@ final class TransactionTracker {
     private final GuardReport guards;
     private final boolean guardsDirectPuts;
     private final List<String> cachesWithNormalizedKeys;
+    private volatile boolean ignoresDeclarations;
 
     /**
      * @param errorHandler receives failures after a commit
@@ -119,14 +120,19 @@ final class TransactionTracker {
         }
     }
 
+    /** Stops relying on {@code @Transactional}, because a woven method is cached even if its call bypasses the proxy that begins its transaction. */
+    void ignoreDeclarations() {
+        ignoresDeclarations = true;
+    }
+
     /** Returns whether a call of the method outside a transaction begins one that may write. */
     boolean beginsTransaction(Method method, Class<?> targetClass) {
-        return spring != null && spring.beginsTransaction(method, targetClass);
+        return spring != null && !ignoresDeclarations && spring.beginsTransaction(method, targetClass);
     }
 
     /** Returns whether a call of the method is about to replace the current transaction with its own. */
     boolean suspendsTransaction(Method method, Class<?> targetClass) {
-        return spring != null && spring.suspendsTransaction(method, targetClass);
+        return spring != null && !ignoresDeclarations && spring.suspendsTransaction(method, targetClass);
     }
 
     boolean guardsDirectPuts() {

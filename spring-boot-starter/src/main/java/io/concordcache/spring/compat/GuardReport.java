@@ -68,7 +68,9 @@ public final class GuardReport {
         for (String name : beans.getSingletonNames()) {
             Object bean = beans.getSingleton(name);
             if (bean != null && !AopUtils.isAopProxy(bean)) {
-                if (bean instanceof CacheAspectSupport own && !(bean instanceof Guard)) {
+                if (bean instanceof CacheAspectSupport own
+                        && !(bean instanceof Guard)
+                        && !WovenAspects.isRedirected(bean)) {
                     adopt.accept(own);
                 }
                 inspect(bean, name);
@@ -94,6 +96,7 @@ public final class GuardReport {
         boolean isInterceptor = bean instanceof AbstractCacheInvoker || bean instanceof CacheProxyFactoryBean;
         if ((isInterceptor || bean instanceof JCacheOperationSource)
                 && !(bean instanceof Guard)
+                && !WovenAspects.isRedirected(bean)
                 && !exempt.contains(bean)) {
             boolean hasViews = ObservedResolvers.isInstalled(bean);
             if (isInterceptor && !hasViews) {

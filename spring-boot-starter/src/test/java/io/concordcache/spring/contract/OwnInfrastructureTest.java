@@ -125,7 +125,7 @@ class OwnInfrastructureTest {
         }
     }
 
-    /** Like the aspect of {@code mode = ASPECTJ}, which woven methods call without a proxy. */
+    /** The application's own aspect, which calls Spring's handling without an advisor. */
     static class Aspect extends CacheAspectSupport {
         Aspect() {
             setCacheOperationSource(new AnnotationCacheOperationSource());

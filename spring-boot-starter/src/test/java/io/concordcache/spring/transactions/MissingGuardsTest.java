@@ -15,30 +15,48 @@ import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import javax.cache.annotation.CacheKey;
 import javax.cache.annotation.CacheValue;
 import javax.cache.configuration.MutableConfiguration;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.reactivestreams.Publisher;
+import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.target.SingletonTargetSource;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.CacheEvict;
+import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.CachingConfigurer;
+import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.interceptor.CacheInterceptor;
+import org.springframework.cache.interceptor.CacheOperationInvoker;
+import org.springframework.cache.interceptor.CacheOperationInvoker.ThrowableWrapper;
 import org.springframework.cache.interceptor.CacheOperationSource;
 import org.springframework.cache.interceptor.CacheResolver;
 import org.springframework.cache.jcache.JCacheCacheManager;
 import org.springframework.cache.jcache.interceptor.JCacheInterceptor;
 import org.springframework.cache.jcache.interceptor.JCacheOperationSource;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.AdviceMode;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.test.util.ReflectionTestUtils;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 
 /** Unusual set-ups are guarded, or else are reported and still publish no uncommitted value. */
 @Tag("slow")
@@ -73,6 +91,60 @@ class MissingGuardsTest {
         }
     }
 
+    /** Calls Spring's aspects as a woven method does: it asks for their singletons, whose advice runs {@code execute}. */
+    @Configuration(proxyBeanMethods = false)
+    @EnableCaching(mode = AdviceMode.ASPECTJ)
+    static class Woven {
+        @Bean
+        static BeanPostProcessor weaver() {
+            return new BeanPostProcessor() {
+                @Override
+                public Object postProcessAfterInitialization(Object bean, String name) {
+                    Object woven = bean instanceof Jsr107Methods ? new ProxyFactory(bean).getProxy() : bean;
+                    if (woven instanceof SpringMethods || woven instanceof Jsr107Methods) {
+                        ((Advised) woven).addAdvice(advice("AnnotationCacheAspect"));
+                        ((Advised) woven).addAdvice(advice("JCacheCacheAspect"));
+                    }
+                    return woven;
+                }
+            };
+        }
+
+        private static MethodInterceptor advice(String aspect) {
+            return call -> {
+                CacheOperationInvoker body = () -> {
+                    try {
+                        return call.proceed();
+                    } catch (Throwable e) {
+                        throw new ThrowableWrapper(e);
+                    }
+                };
+                Object singleton = Class.forName("org.springframework.cache.aspectj." + aspect)
+                        .getMethod("aspectOf")
+                        .invoke(null);
+                try {
+                    return ReflectionTestUtils.invokeMethod(
+                            singleton, "execute", body, call.getThis(), call.getMethod(), call.getArguments());
+                } catch (ThrowableWrapper e) {
+                    throw e.getOriginal();
+                }
+            };
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableTransactionManagement(proxyTargetClass = true)
+    static class ClassProxies {}
+
+    /** Spring looks for a cached publisher of this type otherwise than for a {@code Mono}. */
+    static class Publishers {
+        @Cacheable(cacheNames = "pages", key = "#p0")
+        @CacheEvict(cacheNames = "prices", key = "#p0")
+        public Publisher<String> loadAndEvict(String key, Publisher<String> work) {
+            return work;
+        }
+    }
+
     record Decorating(ObjectProvider<CacheManager> managers) implements CachingConfigurer {
         @Override
         public CacheResolver cacheResolver() {
@@ -99,17 +171,19 @@ class MissingGuardsTest {
     }
 
     private ApplicationContextRunner application(StoreRole role, Class<?>... custom) throws IOException {
+        return uncachedApplication(role)
+                .withUserConfiguration(SpringRulesContract.Defaults.class)
+                .withUserConfiguration(custom);
+    }
+
+    private ApplicationContextRunner uncachedApplication(StoreRole role) throws IOException {
         ConcordCacheManager store = StoreFixture.start(role, "limits.value=1MB", opened);
         store.createCache("prices", new MutableConfiguration<>());
+        store.createCache("pages", new MutableConfiguration<>());
         return Boot.with("TransactionAutoConfiguration")
                 .withAllowBeanDefinitionOverriding(true)
                 .withBean(ConcordCacheManager.class, () -> store)
-                .withUserConfiguration(
-                        SpringRulesContract.Defaults.class,
-                        SpringMethods.class,
-                        Jsr107Methods.class,
-                        ObservedTransactionManager.class)
-                .withUserConfiguration(custom);
+                .withUserConfiguration(SpringMethods.class, Jsr107Methods.class, ObservedTransactionManager.class);
     }
 
     private static void assertOnlyDirectPutsSurviveARollback(ApplicationContext context) {
@@ -155,6 +229,44 @@ class MissingGuardsTest {
         application(StoreRole.SINGLE_NODE, own).run(MissingGuardsTest::assertIsGuarded);
 
         assertThat(warnings.messages()).isEmpty();
+    }
+
+    @Test
+    void theAspectsOfAspectJAreGuardedInEachContext() throws IOException {
+        uncachedApplication(StoreRole.SINGLE_NODE)
+                .withUserConfiguration(Woven.class)
+                .run(MissingGuardsTest::assertIsGuarded);
+        application(StoreRole.SINGLE_NODE)
+                .run(parent -> new ApplicationContextRunner()
+                        .withParent(parent)
+                        .withUserConfiguration(
+                                Woven.class, ClassProxies.class, SpringMethods.class, Jsr107Methods.class)
+                        .run(MissingGuardsTest::assertIsGuarded));
+        assertThat(warnings.messages()).isEmpty();
+    }
+
+    @Test
+    void aCachedPublisherLocksItsEvictionBehindTheApplicationsOwnInterceptor() throws IOException {
+        application(StoreRole.SINGLE_NODE, OwnInterceptor.class, Publishers.class)
+                .run(context -> {
+                    SpringMethods methods = context.getBean(SpringMethods.class);
+                    for (Scheduler thread : List.of(Schedulers.immediate(), Schedulers.parallel())) {
+                        String key = UUID.randomUUID().toString();
+                        Function<Mono<String>, String> call = work -> Flux.defer(
+                                        () -> context.getBean(Publishers.class).loadAndEvict(key, work.flux()))
+                                .subscribeOn(thread)
+                                .blockLast();
+                        methods.get(key, () -> "old");
+                        assertThatThrownBy(() -> call.apply(Mono.error(new SecurityException())))
+                                .isInstanceOf(SecurityException.class);
+                        assertThat(methods.get(key, () -> "new")).isEqualTo("new");
+
+                        assertThat(Stream.of("loaded", "a miss").map(Mono::just).map(call))
+                                .containsOnly("loaded");
+                        assertThat(List.of(methods.get(key, () -> "newer"), methods.get(key, () -> "a miss")))
+                                .containsOnly("newer");
+                    }
+                });
     }
 
     @Test
