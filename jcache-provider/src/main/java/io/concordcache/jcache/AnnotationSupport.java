@@ -14,6 +14,7 @@ import io.concordcache.raft.core.value.Entry;
 import io.concordcache.raft.marshal.inspect.ValueType;
 import io.concordcache.raft.marshal.result.ResultEnvelope;
 import io.concordcache.raft.node.NodeRegistry;
+import io.concordcache.raft.settings.MemberSettings;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -88,8 +89,27 @@ public final class AnnotationSupport {
                         .discardIfMigrated(histories);
     }
 
+    /** Returns whether {@link #discardResultsIfMigrated} is known to have followed the present state of these tables. */
+    public static boolean hasRecordedMigrations(ConcordCacheManager manager, @Nullable Map<String, String> histories) {
+        return histories != null
+                && !histories.isEmpty()
+                && new MigrationRecords(manager.store(), manager.settings().application(), () -> false)
+                        .areCurrent(histories);
+    }
+
     private ConcordCacheManager manager() {
         return cache.getCacheManager().unwrap(ConcordCacheManager.class);
+    }
+
+    /** Returns whether other instances, now or after a restart, may have the manager's entries. */
+    public static boolean outlivesInstance(ConcordCacheManager manager) {
+        return !(manager.settings().node() instanceof MemberSettings member)
+                || member.cluster() != null
+                || member.directory() != null;
+    }
+
+    boolean outlivesInstance() {
+        return outlivesInstance(manager());
     }
 
     boolean holdsMethodResults() {
@@ -99,7 +119,7 @@ public final class AnnotationSupport {
     /** See {@link io.concordcache.spi.CacheAccess#mayPassForResult}. */
     boolean mayPassForResult(Object value) {
         Class<?> type = value.getClass();
-        return !codec().marksAsResult(value)
+        return !codec().hasOwnValueFormat()
                 && manager().declaredTypes(cache.getName()).stream()
                         .map(declared ->
                                 declared instanceof ParameterizedType generic ? generic.getRawType() : declared)

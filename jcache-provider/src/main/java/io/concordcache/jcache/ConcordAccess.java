@@ -88,6 +88,16 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
     }
 
     @Override
+    public Object markAsResult(Object prepared) {
+        return !(prepared instanceof EncodedValue)
+                        && support.outlivesInstance()
+                        && support.codec().encodeAsResult(prepared) instanceof EncodedValue marked
+                        && marked.loss() == null
+                ? marked
+                : prepared;
+    }
+
+    @Override
     public boolean accepts(Object value) {
         return support.accepts(value);
     }

@@ -77,6 +77,16 @@ final class MigrationRecords {
         return true;
     }
 
+    /** Returns false if that is unknown. */
+    boolean areCurrent(Map<String, String> histories) {
+        try {
+            return store.outage() == null && outdated(histories).isEmpty();
+        } catch (StoreException e) {
+            LOG.debug("The recorded migrations cannot be read", e);
+            return false;
+        }
+    }
+
     private boolean hasAnyHistory() {
         CacheInfo cache = store.cache(CACHE);
         return cache != null && store.get(cache.id(), keyOf(ANY_TABLE), ReadLevel.LINEARIZABLE) != null;

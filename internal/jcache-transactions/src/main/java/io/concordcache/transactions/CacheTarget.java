@@ -278,10 +278,11 @@ public abstract class CacheTarget {
      */
     public final @Nullable Object prepare(CacheAccess access, Object key, Object value) {
         Object prepared = access.prepare(key, value, this::warnOfUncacheable);
-        if (prepared != null) {
-            recordResult(access, key, value);
+        if (prepared == null) {
+            return null;
         }
-        return prepared;
+        recordResult(access, key, value);
+        return tracksOrigins() ? access.markAsResult(prepared) : prepared;
     }
 
     /** Like {@link #prepare}, and removes the old value if the refreshed one cannot replace it. */

@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Tells the entries of one cache that the application has put itself, and may be unable to load again, from the results of annotated methods.
- * An entry with a simple value does not record its origin, so those of other instances are recognized by their classes, unless a method of this instance
+ * An entry of the application's own marshaller, or a simple one of a private store, does not record its origin, so those of other instances are recognized by their classes, unless a method of this instance
  * has stored a result under the key. Keys are hashed. Thread-safe.
  */
 final class DirectPutTracker implements DirectPuts {

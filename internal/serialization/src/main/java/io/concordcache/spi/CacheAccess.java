@@ -147,6 +147,11 @@ public interface CacheAccess {
         return value;
     }
 
+    /** Gives a prepared value, even a string or number, a form that other instances can tell from a direct put, if the cache allows that. */
+    default Object markAsResult(Object prepared) {
+        return prepared;
+    }
+
     /** Returns false if the cache cannot store a {@linkplain #prepare prepared} value. Does not block. */
     default boolean accepts(Object value) {
         return true;

@@ -233,7 +233,12 @@ public final class EntryCodec<K, V> {
 
     /** Marshals a value, and finds what a reader would miss. Returns null if it needs no check, or if {@link #value} rejects it. */
     public @Nullable EncodedValue encodeChecked(Object value) {
-        if (!marksAsResult(value)) {
+        return needsCheck(value) ? encodeAsResult(value) : null;
+    }
+
+    /** Like {@link #encodeChecked}, even for a value that needs no check. No direct put has that form. */
+    public @Nullable EncodedValue encodeAsResult(Object value) {
+        if (!hasOwnValueFormat()) {
             return null;
         }
         try {
@@ -244,15 +249,12 @@ public final class EntryCodec<K, V> {
         }
     }
 
-    /** Returns whether {@link #encodeChecked} gives such a value a form that no direct put has. */
-    public boolean marksAsResult(Object value) {
-        return (!ImmutableTypes.isLeaf(value) || value instanceof Enum)
-                && !(value instanceof byte[])
-                && hasOwnValueFormat();
+    private static boolean needsCheck(Object value) {
+        return (!ImmutableTypes.isLeaf(value) || value instanceof Enum) && !(value instanceof byte[]);
     }
 
     /** An application's marshaller is trusted to lose nothing, and may store more than the fields of a value. */
-    boolean hasOwnValueFormat() {
+    public boolean hasOwnValueFormat() {
         return valueMarshaller instanceof StandardMarshaller || valueMarshaller instanceof LossDetector;
     }
 

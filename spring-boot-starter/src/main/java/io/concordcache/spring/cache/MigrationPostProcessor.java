@@ -2,7 +2,6 @@ package io.concordcache.spring.cache;
 
 import io.concordcache.jcache.AnnotationSupport;
 import io.concordcache.jcache.ConcordCacheManager;
-import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.spring.compat.MigrationHistory;
 import java.util.Queue;
 import java.util.Set;
@@ -10,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import javax.sql.DataSource;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -20,18 +20,21 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.core.PriorityOrdered;
 
 /**
- * Discards the results of annotated methods if Flyway or Liquibase has migrated the database. It checks that after the beans were created, and
- * again after the application's runners. Needs JDBC. Thread-safe.
+ * Discards the results of annotated methods if Flyway or Liquibase has migrated the database. It checks that after the beans were created,
+ * after the application's runners, and then periodically. Needs JDBC. Thread-safe.
  */
 public final class MigrationPostProcessor
         implements BeanPostProcessor,
                 PriorityOrdered,
                 SmartInitializingSingleton,
-                ApplicationListener<ApplicationReadyEvent> {
+                ApplicationListener<ApplicationReadyEvent>,
+                DisposableBean {
     private final ListableBeanFactory beans;
     private final Queue<MigrationHistory> histories = new ConcurrentLinkedQueue<>();
     private final Set<ConcordCacheManager> managers = ConcurrentHashMap.newKeySet();
+    private final MigrationPoller poller = new MigrationPoller(this::poll);
     private volatile boolean isStarted;
+    private volatile boolean hasDataSource;
 
     public MigrationPostProcessor(ListableBeanFactory beans) {
         this.beans = beans;
@@ -45,6 +48,9 @@ public final class MigrationPostProcessor
 
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
+        if (bean instanceof DataSource) {
+            hasDataSource = true;
+        }
         Object provider = bean instanceof JCacheCacheManager spring ? spring.getCacheManager() : bean;
         if (provider instanceof ConcordCacheManager own) {
             managers.add(own);
@@ -80,37 +86,52 @@ public final class MigrationPostProcessor
         discardIfMigrated();
     }
 
+    @Override
+    public void destroy() {
+        poller.stop();
+    }
+
     private void discardIfMigrated() {
         managers.removeIf(ConcordCacheManager::isClosed);
         if (histories.isEmpty()
-                && managers.stream().anyMatch(MigrationPostProcessor::outlivesInstance)
+                && managers.stream().anyMatch(manager -> hasDataSource || AnnotationSupport.outlivesInstance(manager))
                 && hasSpringCaches()) { // a separate job may run the tool
             histories.add(MigrationHistory.in(
                     () -> beans.getBeanProvider(DataSource.class).getIfUnique()));
         }
         if (!managers.isEmpty()) {
-            histories.forEach(this::discardIfMigrated);
-        }
-    }
-
-    private void discardIfMigrated(MigrationHistory history) {
-        MigrationHistory.Reading now = history.read();
-        for (ConcordCacheManager manager : managers) {
-            boolean isDiscarded =
-                    outlivesInstance(manager) && AnnotationSupport.discardResultsIfMigrated(manager, now.tables());
-            if (!isDiscarded && now.hasChanged()) {
-                AnnotationSupport.discardResults(manager);
-            }
-            if (isDiscarded || now.hasChanged()) {
-                LoggerFactory.getLogger(MigrationPostProcessor.class)
-                        .info("The database may have been migrated, so cached methods ignore their earlier results");
+            for (MigrationHistory history : histories) {
+                MigrationHistory.Reading now = history.read();
+                managers.forEach(manager -> discardIfMigrated(manager, now));
+                if (history.mayChange()) {
+                    poller.start();
+                }
             }
         }
     }
 
-    private static boolean outlivesInstance(ConcordCacheManager manager) {
-        return !(manager.settings().node() instanceof MemberSettings member)
-                || member.cluster() != null
-                || member.directory() != null;
+    /** All instances notice the same migration, and one discard is enough. */
+    private void poll() {
+        managers.removeIf(ConcordCacheManager::isClosed);
+        for (MigrationHistory history : histories) {
+            if (history.readIfChanged() instanceof MigrationHistory.Reading now) {
+                managers.stream()
+                        .filter(manager -> !AnnotationSupport.outlivesInstance(manager)
+                                || !AnnotationSupport.hasRecordedMigrations(manager, now.tables()))
+                        .forEach(manager -> discardIfMigrated(manager, now));
+            }
+        }
+    }
+
+    private static void discardIfMigrated(ConcordCacheManager manager, MigrationHistory.Reading now) {
+        boolean isDiscarded = AnnotationSupport.outlivesInstance(manager)
+                && AnnotationSupport.discardResultsIfMigrated(manager, now.tables());
+        if (!isDiscarded && now.hasChanged()) {
+            AnnotationSupport.discardResults(manager);
+        }
+        if (isDiscarded || now.hasChanged()) {
+            LoggerFactory.getLogger(MigrationPostProcessor.class)
+                    .info("The database may have been migrated, so cached methods ignore their earlier results");
+        }
     }
 }

@@ -21,6 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.PropertyAccessorFactory;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.SmartDataSource;
 
 /** The history tables of Flyway or Liquibase in one database. Needs neither tool on the class path. Thread-safe. */
 public final class MigrationHistory {
@@ -56,6 +58,9 @@ public final class MigrationHistory {
     private final Supplier<List<Table>> tables;
     private final boolean hasTool;
     private volatile @Nullable Map<String, String> last;
+
+    /** The queries of the last reading that the database has allowed, and their answers. */
+    private volatile Map<String, String> answers = Map.of();
 
     private MigrationHistory(Supplier<@Nullable Object> dataSource, Supplier<List<Table>> tables, boolean hasTool) {
         this.dataSource = dataSource;
@@ -112,6 +117,48 @@ public final class MigrationHistory {
         return new Reading(now, (before == null || now == null) ? hasTool : !before.equals(now));
     }
 
+    /** Returns false if the database is known to have no history. */
+    public boolean mayChange() {
+        return last == null || !answers.isEmpty();
+    }
+
+    /** Like {@link #read}, for any thread, but first repeats only the known queries. Returns null if they fail, or show no change. */
+    public @Nullable Reading readIfChanged() {
+        return mayChange() && hasOtherAnswers() ? new Reading(read().tables, true) : null;
+    }
+
+    private boolean hasOtherAnswers() {
+        try {
+            if (!(dataSource.get() instanceof DataSource source) || (SpringCheck.HAS_JDBC && Jdbc.mayShare(source))) {
+                return false;
+            }
+            if (last == null) {
+                return query() != null;
+            }
+            try (Connection connection = source.getConnection()) {
+                for (Map.Entry<String, String> known : answers.entrySet()) {
+                    if (!summary(connection, known.getKey()).equals(known.getValue())) {
+                        return true;
+                    }
+                }
+            }
+        } catch (SQLException | RuntimeException e) {
+            LOG.debug("The history of migrations cannot be read", e);
+        }
+        return false;
+    }
+
+    /** Loaded only with Spring JDBC. */
+    private static final class Jdbc {
+        /** Returns whether another thread may have a transaction on the connection that it gives. */
+        static boolean mayShare(DataSource source) {
+            return source instanceof SmartDataSource
+                    || (source instanceof DelegatingDataSource outer
+                            && outer.getTargetDataSource() instanceof DataSource target
+                            && mayShare(target));
+        }
+    }
+
     /** Returns null after a failure. */
     private @Nullable Map<String, String> query() {
         try {
@@ -121,11 +168,17 @@ public final class MigrationHistory {
             try (Connection connection = source.getConnection()) {
                 DatabaseMetaData database = connection.getMetaData();
                 Map<String, String> summaries = new HashMap<>();
+                Map<String, String> bySql = new HashMap<>();
                 for (Table table : tables.get()) {
                     for (String sql : queries(database, table)) {
-                        summaries.put(database.getURL() + " " + sql, summary(connection, sql));
+                        String summary = summary(connection, sql);
+                        summaries.put(database.getURL() + " " + sql, summary);
+                        if (!summary.isEmpty()) {
+                            bySql.put(sql, summary);
+                        }
                     }
                 }
+                answers = bySql;
                 return summaries;
             }
         } catch (SQLException | RuntimeException | LinkageError e) {

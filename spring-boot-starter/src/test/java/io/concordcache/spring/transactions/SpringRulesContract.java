@@ -427,6 +427,20 @@ abstract class SpringRulesContract extends ReactiveRulesContract {
         assertThat(spring.name(key, "new")).isEqualTo("new");
     }
 
+    /** Only a store that outlives the instance or is shared has results of other instances. */
+    final void assertThatADirectPutOfTheSameClassWeakensNoEviction() {
+        var context = startContext(manager);
+        SpringMethods bean = context.getBean(SpringMethods.class);
+        context.getBean(JCacheCacheManager.class).getCache("names").put(newKey(), "direct");
+        for (BiConsumer<String, Runnable> rename :
+                List.<BiConsumer<String, Runnable>>of(bean::rename, bean::renameAll)) {
+            String key = newKey();
+            assertThat(List.of(spring.name(key, "old"), bean.name(key, MISS))).containsOnly("old");
+            commitAndThrow(bean, rename, key, NOTHING);
+            assertThat(spring.name(key, "new")).isEqualTo("new");
+        }
+    }
+
     @Test
     public void anotherInstancesDirectPutOfAResultsClassSurvives() {
         Cache names = caches.getCache("names");

@@ -104,6 +104,11 @@ class SpringRulesTest {
         OnAMember() {
             super(StoreRole.MEMBER);
         }
+
+        @Test
+        void aDirectPutOfTheSameClassWeakensNoEviction() {
+            assertThatADirectPutOfTheSameClassWeakensNoEviction();
+        }
     }
 
     @Nested
