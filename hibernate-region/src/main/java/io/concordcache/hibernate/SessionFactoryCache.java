@@ -26,6 +26,7 @@ import io.concordcache.hibernate.compat.statement.StatementListener;
 import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.database.DatabaseProbe;
+import io.concordcache.hibernate.database.PrimaryLender;
 import io.concordcache.hibernate.database.RewrittenTables;
 import io.concordcache.hibernate.jdbc.ApplicationObserver;
 import io.concordcache.hibernate.jdbc.FactorySubscriber;
@@ -70,6 +71,7 @@ import io.concordcache.hibernate.verify.StatementTracker;
 import io.concordcache.hibernate.verify.WriteBackCheck;
 import io.concordcache.hibernate.write.WriteTranslator;
 import io.concordcache.raft.jdbc.ReplicaDetector;
+import io.concordcache.raft.jdbc.ReplicaLagMeter;
 import io.concordcache.raft.node.NodeRegistry;
 import java.sql.Connection;
 import java.util.ArrayList;
@@ -169,6 +171,12 @@ final class SessionFactoryCache implements RegionContext {
                 new PooledLevels(),
                 new SpringIsolation(options.getServiceRegistry().requireService(ClassLoaderService.class)),
                 ReplicaDetector.withSharedAnswers(),
+                new ReplicaLagMeter(
+                        settings.visibility().replicaLag(),
+                        options.isMultiTenancyEnabled()
+                                ? ReplicaLagMeter.Scope.ANY_DATABASE
+                                : ReplicaLagMeter.Scope.ONE_DATABASE,
+                        new PrimaryLender(this::sessionFactory)),
                 () -> database().roles().hasTableWithoutTransactions(),
                 this::warnOnce);
         keys = new KeyCodec(values::keyMarshaller, values.roundTrips());
@@ -610,6 +618,7 @@ final class SessionFactoryCache implements RegionContext {
     /** Waits for a pending open, so that the directory and the port are free on return. */
     void stop() {
         subscriptions.forEach(Runnable::run);
+        traits.lagMeter().close();
         DatabaseCheck running = check;
         if (running != null) {
             running.close();

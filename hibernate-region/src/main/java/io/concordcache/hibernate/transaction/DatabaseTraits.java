@@ -3,6 +3,7 @@ package io.concordcache.hibernate.transaction;
 import io.concordcache.hibernate.compat.connection.SpringIsolation;
 import io.concordcache.hibernate.config.DatabaseSettings;
 import io.concordcache.raft.jdbc.ReplicaDetector;
+import io.concordcache.raft.jdbc.ReplicaLagMeter;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -19,5 +20,6 @@ public record DatabaseTraits(
         PooledLevels pooledLevels,
         SpringIsolation spring,
         ReplicaDetector replicas,
+        ReplicaLagMeter lagMeter,
         BooleanSupplier rollbackMayKeepWrites,
         Consumer<String> warnOnce) {}

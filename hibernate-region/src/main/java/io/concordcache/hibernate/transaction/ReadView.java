@@ -70,6 +70,9 @@ public final class ReadView {
     private ServerRole server = ServerRole.PRIMARY;
     private boolean hasReadUncommitted;
 
+    /** Whether a query has gone to a replica that may have been further behind than the declared lag. */
+    private boolean hasReadBeyondLag;
+
     /** Set while the connection is in a transaction that Hibernate has not begun, because auto-commit is off. */
     private boolean isImplicit;
 
@@ -139,6 +142,7 @@ public final class ReadView {
         examined = null;
         server = ServerRole.PRIMARY;
         hasReadUncommitted = false;
+        hasReadBeyondLag = false;
         isolation.onJoin();
     }
 
@@ -255,6 +259,11 @@ public final class ReadView {
                 database.warnOnce().accept(REPLICA);
             }
         }
+        if (server == ServerRole.REPLICA && !hasReadBeyondLag) {
+            hasReadBeyondLag = !database.lagMeter()
+                    .check(connection, ProbePoint.BEFORE_STATEMENT)
+                    .allowsCaching();
+        }
     }
 
     private ServerRole roleOf(Connection connection) {
@@ -282,7 +291,7 @@ public final class ReadView {
 
     /** Returns the timestamp before which the connection shows all commits, and nothing else. */
     long loadTimestamp(long began) {
-        if (hasReadUncommitted || isolation.readsUncommitted()) {
+        if (hasReadUncommitted || hasReadBeyondLag || isolation.readsUncommitted()) {
             return Stamp.ZERO;
         }
         return isOnReplica() ? Stamp.next(Stamp.ZERO, Stamp.millis(began) - lagMillis()) : began;

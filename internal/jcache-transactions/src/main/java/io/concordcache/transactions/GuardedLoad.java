@@ -173,7 +173,11 @@ public final class GuardedLoad {
         if (prepared == null) {
             return false;
         }
-        long stamp = backdatedStamp();
+        Duration behind = lag.get();
+        if (behind.equals(SourceLag.UNBOUNDED)) {
+            return false;
+        }
+        long stamp = backdatedStamp(behind);
         boolean isBackdated = stamp != sourceStamp;
         CacheAccess.Load guarded = isBackdated ? loadAt.apply(stamp) : load;
         Predicate<Object> store = state -> guarded.prepare().apply(state).getAsBoolean();
@@ -184,7 +188,11 @@ public final class GuardedLoad {
 
     /** Returns whether the calling thread's value came from a replica that may lack a change of the key. Blocks. */
     public boolean mayLagBehind() {
-        long stamp = backdatedStamp();
+        Duration behind = lag.get();
+        if (behind.equals(SourceLag.UNBOUNDED)) {
+            return true;
+        }
+        long stamp = backdatedStamp(behind);
         return stamp != sourceStamp && !isCurrent(loadAt.apply(stamp), stamp);
     }
 
@@ -205,8 +213,7 @@ public final class GuardedLoad {
         return !wasPrivate && !isPrivate() && !isRolledBack.getAsBoolean();
     }
 
-    private long backdatedStamp() {
-        Duration behind = lag.get();
+    private long backdatedStamp(Duration behind) {
         return behind.isZero()
                 ? sourceStamp
                 : Math.min(sourceStamp, access.stamp(null, behind.plusNanos(System.nanoTime() - sourceNanos)));

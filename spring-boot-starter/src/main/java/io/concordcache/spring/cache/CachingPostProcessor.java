@@ -121,6 +121,7 @@ public final class CachingPostProcessor
                 guards.inspectAll(context.getBeanFactory(), this::adoptLate);
             } else if (event instanceof ContextClosedEvent && beans.equals(context.getBeanFactory())) {
                 pools.stopIdling(); // idle threads must not outlive an undeployed application
+                transactions.close();
             }
         }
     }

@@ -4,13 +4,14 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.concordcache.raft.jdbc.ProbePoint;
 import io.concordcache.raft.jdbc.ServerRole;
 import io.concordcache.raft.jdbc.StreamingState;
+import io.concordcache.spring.cache.ReplicaSources.Route;
 import io.concordcache.spring.compat.BoundConnection;
 import io.concordcache.transactions.SourceLag;
 import java.lang.ref.WeakReference;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 /** Records when threads read from a replica, so that their loads can be backdated. Loaded only with Spring JDBC. Thread-safe. */
 final class ReplicaReads {
     /** The reference is weak, because a connection may refer to its holder. */
-    private record Use(ServerRole role, WeakReference<Connection> connection) {
+    private record Use(ServerRole role, WeakReference<Connection> connection, boolean isBeyondLag) {
         boolean isOf(BoundConnection bound) {
             return connection.refersTo(bound.connection());
         }
@@ -37,10 +38,10 @@ final class ReplicaReads {
             .<Object, Use>build()
             .asMap();
 
-    @SuppressWarnings("ThreadLocalUsage") // one for each application
-    private final ThreadLocal<@Nullable Long> lastOnThreadNanos = new ThreadLocal<>();
+    private final ReadTimes replicaReads = new ReadTimes();
 
-    private final AtomicLong lastNanos = new AtomicLong(System.nanoTime());
+    /** Those from a replica that may have been further behind than the declared lag. */
+    private final ReadTimes readsBeyondLag = new ReadTimes();
 
     /** No transaction is inspected in an application without a Spring cache manager of Concord's. */
     private volatile boolean hasLoads;
@@ -109,16 +110,22 @@ final class ReplicaReads {
             return;
         }
         for (BoundConnection bound : BoundConnection.all()) {
-            Use last = holders.get(bound.holder());
-            if (last == null || last.role == ServerRole.UNKNOWN) {
-                ServerRole role = roleOf(bound, last, bound.holder().equals(own) ? point : ProbePoint.ANY_TIME);
-                holders.put(bound.holder(), new Use(role, new WeakReference<>(bound.connection())));
+            ProbePoint allowed = bound.holder().equals(own) ? point : ProbePoint.ANY_TIME;
+            Use use = holders.get(bound.holder());
+            if (use == null || use.role == ServerRole.UNKNOWN) {
+                use = new Use(roleOf(bound, use, allowed), new WeakReference<>(bound.connection()), false);
+                holders.put(bound.holder(), use);
+            }
+            if (use.role == ServerRole.REPLICA
+                    && !use.isBeyondLag
+                    && sources.mayBeBeyondLag(bound.source(), bound.connection(), allowed)) {
+                holders.put(bound.holder(), new Use(use.role, use.connection, true));
             }
         }
-        if (TransactionSynchronizationManager.getResourceMap().values().stream()
-                .map(holders::get)
-                .anyMatch(use -> use != null && use.role != ServerRole.PRIMARY)) {
-            recordRead();
+        for (Object holder : TransactionSynchronizationManager.getResourceMap().values()) {
+            if (holders.get(holder) instanceof Use use && use.role != ServerRole.PRIMARY) {
+                recordRead(use.isBeyondLag ? Route.BEYOND_LAG : Route.REPLICA);
+            }
         }
     }
 
@@ -130,10 +137,13 @@ final class ReplicaReads {
         return isTooLate ? ServerRole.REPLICA : role;
     }
 
-    private void recordRead() {
-        long now = System.nanoTime();
-        lastOnThreadNanos.set(now);
-        lastNanos.updateAndGet(last -> now - last > 0 ? now : last);
+    private void recordRead(Route route) {
+        if (route == Route.BEYOND_LAG) {
+            readsBeyondLag.record();
+        }
+        if (route != Route.PRIMARY) {
+            replicaReads.record();
+        }
     }
 
     /** Like {@link #watchThread}. Spring binds the connections of all data sources to a transaction, but outside one they cannot be seen. */
@@ -156,7 +166,7 @@ final class ReplicaReads {
                 return elsewhere.get();
             }
             inspect();
-            return lagSince(beganNanos, lastOnThreadNanos.get());
+            return lagIf(reads -> reads.hasOnThreadSince(beganNanos));
         };
     }
 
@@ -167,11 +177,17 @@ final class ReplicaReads {
         inspect();
         return () -> {
             inspect();
-            return lagSince(beganNanos, lastNanos.get());
+            return lagIf(reads -> reads.hasSince(beganNanos));
         };
     }
 
-    private Duration lagSince(long beganNanos, @Nullable Long readNanos) {
-        return readNanos != null && readNanos - beganNanos >= 0 ? lag : Duration.ZERO;
+    private Duration lagIf(Predicate<ReadTimes> concernsLoad) {
+        return concernsLoad.test(readsBeyondLag)
+                ? SourceLag.UNBOUNDED
+                : concernsLoad.test(replicaReads) ? lag : Duration.ZERO;
+    }
+
+    void close() {
+        sources.close();
     }
 }

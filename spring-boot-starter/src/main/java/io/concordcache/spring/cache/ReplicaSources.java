@@ -3,6 +3,7 @@ package io.concordcache.spring.cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.concordcache.raft.jdbc.ProbePoint;
 import io.concordcache.raft.jdbc.ReplicaDetector;
+import io.concordcache.raft.jdbc.ReplicaLagMeter;
 import io.concordcache.raft.jdbc.ServerRole;
 import io.concordcache.spring.compat.LazyConnections;
 import io.concordcache.spring.compat.ObservedRoutes;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,7 +32,16 @@ final class ReplicaSources {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaSources.class);
     private static final long SAMPLE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    private record Sample(boolean isReplica, long nanos) {}
+    /** Where a read goes. */
+    enum Route {
+        PRIMARY,
+        REPLICA,
+
+        /** To a replica that may be further behind than the declared lag. */
+        BEYOND_LAG
+    }
+
+    private record Sample(Route route, long untilNanos) {}
 
     private final ReplicaSettings settings;
     private final ReplicaDetector unrelatedServers = ReplicaDetector.withSharedAnswers();
@@ -38,6 +49,9 @@ final class ReplicaSources {
 
     /** The data sources whose targets hold the same data, so that a server without writes is a replica. Other routers may select tenants. */
     private final Map<DataSource, ReplicaDetector> replicated = new ConcurrentHashMap<>();
+
+    /** Only for the data sources that have led to a replica. */
+    private final Map<DataSource, ReplicaLagMeter> meters = new ConcurrentHashMap<>();
 
     private final Map<DataSource, Sample> samples = Caffeine.newBuilder()
             .weakKeys()
@@ -135,39 +149,69 @@ final class ReplicaSources {
         return key == null ? null : replicated.get(key);
     }
 
-    /** Makes each router run the listener when it selects a replica outside a transaction. */
-    void observeRouters(Runnable listener) {
+    /** Checks a connection that may lead to a replica. See {@link ReplicaLagMeter#check}. */
+    boolean mayBeBeyondLag(@Nullable DataSource source, Connection connection, ProbePoint point) {
+        return source != null
+                && unrelatedServers.reportedRole(connection, point) == ServerRole.REPLICA
+                && !meterOf(source).check(connection, point).allowsCaching();
+    }
+
+    private ReplicaLagMeter meterOf(DataSource source) {
+        return meters.computeIfAbsent(
+                Objects.requireNonNull(withoutProxy(source)),
+                plain -> new ReplicaLagMeter(
+                        settings.lag(),
+                        detectorOf(plain) == null
+                                ? ReplicaLagMeter.Scope.ANY_DATABASE
+                                : ReplicaLagMeter.Scope.ONE_DATABASE,
+                        ReplicaLagMeter.Primary.of(plain)));
+    }
+
+    void close() {
+        meters.values().forEach(ReplicaLagMeter::close);
+    }
+
+    /** Makes each router tell the listener which target it selects outside a transaction. */
+    void observeRouters(Consumer<Route> listener) {
         routers.forEach(router -> observe(router, router, listener));
     }
 
-    private void observe(DataSource root, AbstractRoutingDataSource router, Runnable listener) {
+    private void observe(DataSource root, AbstractRoutingDataSource router, Consumer<Route> listener) {
         ObservedRoutes.install(router, target -> {
-            if (TransactionSynchronizationManager.isActualTransactionActive()) {
+            if (TransactionSynchronizationManager.isActualTransactionActive()
+                    || (!meters.isEmpty() && ReplicaLagMeter.isSampling())) {
                 return;
             }
             AbstractRoutingDataSource nested = unwrap(target, AbstractRoutingDataSource.class);
             if (nested != null) {
                 observe(root, nested, listener);
-            } else if (isReplicaPool(root, target)) {
-                listener.run();
+            } else {
+                listener.accept(routeTo(root, target));
             }
         });
     }
 
-    /** Borrows a connection once a minute, just before the caller does. A pool that has never answered may be a replica's. */
-    private boolean isReplicaPool(DataSource root, DataSource pool) {
+    /** Borrows a connection once a minute, or when a replica's lag is due, just before the caller does. A pool that has never answered may be a replica's. */
+    private Route routeTo(DataSource root, DataSource pool) {
         Sample last = samples.get(pool);
-        if (last != null && System.nanoTime() - last.nanos < SAMPLE_NANOS) {
-            return last.isReplica;
+        if (last != null && last.untilNanos - System.nanoTime() > 0) {
+            return last.route;
         }
-        boolean isReplica = last == null || last.isReplica;
+        Route route = last == null ? Route.REPLICA : last.route;
+        long validNanos = SAMPLE_NANOS;
         try (Connection connection = pool.getConnection()) {
-            isReplica = roleOf(root, connection, ProbePoint.AFTER_BEGIN) != ServerRole.PRIMARY;
+            ServerRole role = roleOf(root, connection, ProbePoint.AFTER_BEGIN);
+            route = role == ServerRole.PRIMARY ? Route.PRIMARY : Route.REPLICA;
+            if (role == ServerRole.REPLICA) {
+                ReplicaLagMeter.Verdict verdict = meterOf(root).check(connection, ProbePoint.AFTER_BEGIN);
+                route = verdict.allowsCaching() ? route : Route.BEYOND_LAG;
+                validNanos = Math.min(validNanos, verdict.untilNanos() - System.nanoTime());
+            }
         } catch (SQLException | RuntimeException e) {
             LOG.debug("A target of a routing data source could not be inspected", e);
         }
-        samples.put(pool, new Sample(isReplica, System.nanoTime()));
-        return isReplica;
+        samples.put(pool, new Sample(route, System.nanoTime() + validNanos));
+        return route;
     }
 
     /** The proxy that observes a router neither has its fields nor equals it. */

@@ -110,6 +110,13 @@ final class TransactionTracker {
         }
     }
 
+    /** Ends the measurement of the replicas' lag. */
+    void close() {
+        if (replicas != null) {
+            replicas.close();
+        }
+    }
+
     /** Follows the bean, if it is a transaction manager or a data source. */
     void observe(Object bean) {
         if (spring != null) {

@@ -18,6 +18,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Savepoint;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,9 +26,12 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import javax.sql.DataSource;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -41,6 +45,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.jdbc.PgConnection;
 import org.postgresql.jdbc.PgDatabaseMetaData;
+import org.springframework.cache.CacheManager;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
@@ -52,6 +57,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 @Timeout(120)
 class ReplicaTest {
     private static final String NO_LAG = "concord.replica-lag=0s";
+    private static final String SHORT_LAG = "concord.replica-lag=300ms";
     private static final String SAME_ROWS = "spring.jpa.properties.hibernate.cache.concord.database=bank";
 
     private static PostgresqlServer server;
@@ -148,6 +154,18 @@ class ReplicaTest {
 
     private static void assertAllAreCached(Bank bank, Map<String, LongFunction<Integer>> methods, int result) {
         assertThat(caching(bank, methods, result)).containsExactlyInAnyOrderElementsOf(methods.keySet());
+    }
+
+    /** Lets the replica follow the primary, whose background work also advances the log, and waits until its rows are cached. */
+    private static void awaitTimelyReplica(Bank bank) {
+        replica.resume();
+        replica.awaitReplay();
+        await().pollInSameThread().pollDelay(Duration.ZERO).until(() -> {
+            bank.advanceStoreClock(120);
+            long key = 1000 + bank.unusedId();
+            bank.read(() -> bank.balances.get(key, () -> bank.select(1)));
+            return bank.balances.get(key, () -> -1) == 100;
+        });
     }
 
     @ParameterizedTest
@@ -264,15 +282,22 @@ class ReplicaTest {
                     AtomicInteger runs = new AtomicInteger();
                     LongFunction<Integer> method = id ->
                             bank.read(() -> bank.balances.get(id, () -> bank.select(id) + runs.incrementAndGet()));
+                    replica.resume();
                     await().untilAsserted(
                                     () -> assertThat(List.of(method.apply(200))).contains(method.apply(200)));
+                    replica.pause();
                     assertNoneIsCached(
                             bank,
                             Map.of("changed", id -> bank.read(() -> bank.balances.get(id, () -> bank.select(id)))));
-                    methods(bank, bank::select).forEach((name, unchanged) -> {
-                        long id = bank.unusedId();
-                        assertThat(unchanged.apply(id)).as(name).isEqualTo(bank.balances.get(id, () -> -1));
-                    });
+                    replica.resume();
+                    methods(bank, bank::select)
+                            .forEach((name, unchanged) -> await().pollInSameThread()
+                                    .untilAsserted(() -> {
+                                        long id = bank.unusedId();
+                                        assertThat(unchanged.apply(id))
+                                                .as(name)
+                                                .isEqualTo(bank.balances.get(id, () -> -1));
+                                    }));
                     bank.balances.change(200, () -> {});
                     await().untilAsserted(
                                     () -> assertThat(List.of(method.apply(200))).contains(method.apply(200)));
@@ -286,7 +311,7 @@ class ReplicaTest {
                 .withPropertyValues("concord.caches.balances." + setting + "=20s")
                 .run(context -> {
                     Bank bank = new Bank(context);
-                    bank.advanceStoreClock(120);
+                    awaitTimelyReplica(bank);
                     for (int round = 0; round < 5; round++) {
                         int added = round;
                         bank.read(() -> bank.balances.get(1, () -> bank.select(1) + added));
@@ -306,6 +331,11 @@ class ReplicaTest {
                 .run(context -> {
                     Bank bank = new Bank(context);
                     Cache regions = bank.entities().getEntityManagerFactory().getCache();
+                    awaitTimelyReplica(bank);
+                    await().pollInSameThread().pollDelay(Duration.ZERO).until(() -> {
+                        bank.read(() -> bank.account(6));
+                        return regions.contains(Account.class, 6L);
+                    });
                     Runnable request = () -> {
                         bank.advanceStoreClock(11);
                         LongStream.rangeClosed(1, 5)
@@ -458,6 +488,81 @@ class ReplicaTest {
                 .run(context -> assertThat(staleInHibernate(new Bank(context))).isEmpty());
     }
 
+    /** Repeats a read of the first account for several times the lag after its update, and then lets the replica catch up. */
+    private void outlastTheLag(Bank bank, Runnable change, Supplier<Integer> read, Supplier<Boolean> isCached) {
+        ConditionFactory soon = await().pollInSameThread().pollInterval(Duration.ofMillis(10));
+        replica.resume();
+        soon.until(() -> read.get() == 100 && isCached.get());
+        replica.pause();
+        change.run();
+        soon.during(Duration.ofMillis(600)).until(() -> read.get() == 100);
+        assertThat(isCached.get()).isFalse();
+        replica.resume();
+        soon.until(() -> read.get() == 70 && isCached.get());
+    }
+
+    @Test
+    void hibernateCachesNothingFromAReplicaThatIsTooFarBehind() {
+        Bank.withSecondLevelCache(Routing.READ_ONLY_DATA_SOURCE.of(primaryPool, replicaPool))
+                .withPropertyValues(SHORT_LAG)
+                .run(context -> {
+                    Bank bank = new Bank(context);
+                    Cache regions = bank.entities().getEntityManagerFactory().getCache();
+                    outlastTheLag(
+                            bank,
+                            () -> {
+                                bank.write(() -> bank.account(1).balance = 70);
+                                regions.evict(Account.class, 1L);
+                            },
+                            () -> bank.read(() -> bank.account(1).balance),
+                            () -> regions.contains(Account.class, 1L));
+                });
+    }
+
+    private void checkMethodBeyondTheLag(DataSource source, Function<Bank, Integer> method) {
+        Bank.withJdbc(source).withPropertyValues(SHORT_LAG).run(context -> {
+            Bank bank = new Bank(context);
+            outlastTheLag(
+                    bank,
+                    () -> bank.balances.change(1, () -> bank.write(() -> bank.update(1, 70))),
+                    () -> method.apply(bank),
+                    () -> context.getBean(CacheManager.class)
+                                    .getCache("balances")
+                                    .get(1L)
+                            != null);
+        });
+    }
+
+    @Test
+    void aMethodCachesNothingFromAReplicaThatIsTooFarBehind() {
+        checkMethodBeyondTheLag(
+                Routing.READ_ONLY_DATA_SOURCE.of(primaryPool, replicaPool),
+                bank -> bank.balances.get(1, () -> bank.read(() -> bank.select(1))));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("long")
+    void norDoesASynchronizedMethodInATransaction(Routing routing) {
+        checkMethodBeyondTheLag(
+                routing.of(primaryPool, replicaPool),
+                bank -> bank.read(() -> bank.balances.getOnce(1, () -> bank.select(1))));
+    }
+
+    @Test
+    @Tag("long")
+    void norDoesAMethodWithoutATransaction() {
+        ThreadLocal<Boolean> isReading = ThreadLocal.withInitial(() -> false);
+        checkMethodBeyondTheLag(Routing.router(replicaPool, primaryPool, () -> !isReading.get()), bank -> {
+            isReading.set(true);
+            try {
+                return bank.balances.get(1, () -> bank.select(1));
+            } finally {
+                isReading.remove();
+            }
+        });
+    }
+
     @ParameterizedTest
     @EnumSource
     @Tag("long")
@@ -487,6 +592,7 @@ class ReplicaTest {
                     bank.write(() -> bank.account(1));
                     bank.read(() -> bank.account(1));
                     assertThat(replicaPool.isRunning()).isFalse();
+                    replica.resume();
                     await().until(() -> {
                         bank.read(() -> bank.account(2));
                         return bank.entities()
