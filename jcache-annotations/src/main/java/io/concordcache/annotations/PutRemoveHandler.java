@@ -7,11 +7,13 @@ import io.concordcache.transactions.Eviction;
 import io.concordcache.transactions.ExpectedChange;
 import io.concordcache.transactions.ExpectedChange.Certainty;
 import java.lang.annotation.Annotation;
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import javax.cache.Cache;
 import javax.cache.annotation.GeneratedCacheKey;
@@ -86,9 +88,10 @@ final class PutRemoveHandler<A extends Annotation> {
         } else {
             resolved.meter.miss();
         }
-        Predicate<Object> storeResult = value -> change.reload(change.target, value);
+        Supplier<Duration> lag = transactions.replicaLag.watch(System.nanoTime());
+        Predicate<Object> storeResult = value -> change.reload(change.target, value, lag.get());
         Predicate<Object> storeException =
-                value -> exceptions != null && change.reload(resolved.exceptionTarget(exceptions), value);
+                value -> exceptions != null && change.reload(resolved.exceptionTarget(exceptions), value, lag.get());
         return change.around(
                 () -> {
                     try {
@@ -178,8 +181,12 @@ final class PutRemoveHandler<A extends Annotation> {
             return store(target, value, (transaction, known) -> transaction.put(target, known, value));
         }
 
-        /** Like {@link #put}, for a value that may only have been read. */
-        boolean reload(CacheTarget into, Object value) {
+        /** Like {@link #put}, for a value that may only have been read. One from a replica may precede an earlier change of its key, so it only evicts. */
+        boolean reload(CacheTarget into, Object value, Duration lag) {
+            if (!lag.isZero() && !into.writesThrough()) {
+                into.applyAnnotation(key, () -> remove(into, key), () -> remove(into, null));
+                return false;
+            }
             return store(into, value, (transaction, known) -> transaction.put(into, known, value));
         }
 

@@ -25,6 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import javax.cache.annotation.CacheKey;
+import javax.cache.annotation.CacheResult;
 import javax.naming.Context;
 import javax.naming.InitialContext;
 import javax.naming.NamingException;
@@ -49,6 +51,14 @@ class OldSourcesTest {
     public static class Joining {
         @Transactional
         public Object call(Supplier<Object> body) {
+            return body.get();
+        }
+    }
+
+    @ApplicationScoped
+    public static class Reloading {
+        @CacheResult(cacheName = "prices", skipGet = true)
+        public Object reload(@CacheKey Object key, Supplier<Object> body) {
             return body.get();
         }
     }
@@ -215,6 +225,17 @@ class OldSourcesTest {
         start(replica, Primary.class);
 
         assertThat(readTwiceAfterAnEviction()).isEqualTo("second");
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {ReplicaBean.class, ReadOnlyPoolOfPrimary.class})
+    void aReloadOnlyEvictsIfThereIsAReplica(Class<?> second) {
+        start(second, Primary.class, Reloading.class);
+        methods.put("tea", "written", () -> {});
+
+        container.select(Reloading.class).get().reload("tea", () -> "reloaded");
+
+        assertThat(methods.get("tea", () -> "a miss")).isEqualTo(second == ReplicaBean.class ? "a miss" : "reloaded");
     }
 
     @Test
