@@ -19,6 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
+import net.ttddyy.fixture.ListeningWrapper;
 import org.apache.tomcat.fixture.PoolWithHooks;
 import org.hibernate.SessionFactory;
 import org.hibernate.fixture.ListedProvider;
@@ -100,6 +101,29 @@ abstract class TenantContract extends RestartContract {
 
         String builtIn = "StatementCache(a=b.c); org.apache.tomcat.jdbc.pool.interceptor.ConnectionState";
         awaitHits(start(Map.of(DATA_SOURCE, new PoolWithHooks(url, builtIn, () -> "PUBLIC"))), 100);
+    }
+
+    @Test
+    void aListenerOfAWrapperChoosesTheSchema() {
+        createSchemaOfTenant();
+        tenant = "PUBLIC";
+        LogLines log = closeLater(new LogLines("io.concordcache"));
+        DataSource wrapper = ListeningWrapper.of(pool(2), connection -> connection.setSchema(tenant));
+        assertTenantsAreSeparate(start(Map.of(DATA_SOURCE, wrapper)), "PUBLIC", "OTHER");
+        assertThat(log.all().toString()).contains("TenantContract may choose");
+    }
+
+    private record UrlLogger(List<String> urls) implements ListeningWrapper.Listener {
+        @Override
+        public void afterGetConnection(Connection connection) throws SQLException {
+            urls.add(connection.getMetaData().getURL());
+        }
+    }
+
+    @Test
+    void aListenerThatOnlyLogsKeepsTheHits() {
+        DataSource wrapper = ListeningWrapper.of(pool(2), new UrlLogger(new CopyOnWriteArrayList<>()));
+        awaitHits(start(Map.of(DATA_SOURCE, wrapper)), 100);
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.sql.CommonDataSource;
@@ -126,8 +127,10 @@ public record ConnectionSources(
         ConnectionSources ofSource = of(source);
         // On PostgreSQL, a connection cannot leave its database, and the catalog shows the tables of other schemas.
         if (unlisted == null && !(factory.getJdbcServices().getDialect() instanceof PostgreSQLDialect)) {
-            unlisted = poolsOf(source).stream()
-                    .flatMap(PoolHooks::classesOf)
+            List<Object> wrappers = new ArrayList<>();
+            unlisted = Stream.concat(
+                            poolsOf(source, wrappers::add).stream().flatMap(PoolHooks::classesOf),
+                            wrappers.stream().flatMap(WrapperListeners::classesOf))
                     .filter(hook ->
                             Stream.of(POOLS_AND_DRIVERS, WRAPPERS, HOOKS).noneMatch(list -> isListed(hook, list)))
                     .findFirst()
@@ -142,7 +145,7 @@ public record ConnectionSources(
 
     /** Follows the wrappers of a data source. Does not recognize a router as such. */
     public static ConnectionSources of(DataSource source) {
-        List<Class<?>> ends = poolsOf(source).stream()
+        List<Class<?>> ends = poolsOf(source, _ -> {}).stream()
                 .<Class<?>>map(Object::getClass)
                 .sorted(Comparator.comparing(Class::getName))
                 .toList();
@@ -179,20 +182,22 @@ public record ConnectionSources(
         }
     }
 
-    private static Set<Object> poolsOf(DataSource source) {
+    private static Set<Object> poolsOf(DataSource source, Consumer<Object> onWrapper) {
         Set<Object> pools = Collections.newSetFromMap(new IdentityHashMap<>());
-        follow(source, 0, pools);
+        follow(source, 0, pools, onWrapper);
         return pools;
     }
 
     /** Adds the objects at which the known wrappers end. */
-    private static void follow(Object source, int depth, Set<Object> ends) {
+    private static void follow(Object source, int depth, Set<Object> ends, Consumer<Object> onWrapper) {
         Object code = source instanceof Proxy ? Proxy.getInvocationHandler(source) : source;
         List<Object> targets = depth < MAX_DEPTH ? targetsOf(source, code) : List.of();
         if (targets.isEmpty()) {
             ends.add(code);
+        } else {
+            onWrapper.accept(code);
         }
-        targets.forEach(target -> follow(target, depth + 1, ends));
+        targets.forEach(target -> follow(target, depth + 1, ends, onWrapper));
     }
 
     /** @param code the object that handles the data source's calls */
