@@ -106,7 +106,7 @@ public final class CachingPostProcessor
     public void afterSingletonsInstantiated() {
         declareWovenMethods(beans);
         if (!managers.isEmpty()) {
-            transactions.findPrimaries();
+            transactions.findPrimaries(beans);
         }
     }
 

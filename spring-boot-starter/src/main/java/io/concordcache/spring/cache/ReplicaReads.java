@@ -10,12 +10,15 @@ import io.concordcache.transactions.SourceLag;
 import java.lang.ref.WeakReference;
 import java.sql.Connection;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -23,6 +26,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 final class ReplicaReads {
     /** The reference is weak, because a connection may refer to its holder. */
     private record Use(ServerRole role, WeakReference<Connection> connection, boolean isBeyondLag) {
+        Route route() {
+            return role == ServerRole.PRIMARY ? Route.PRIMARY : isBeyondLag ? Route.BEYOND_LAG : Route.REPLICA;
+        }
+
         boolean isOf(BoundConnection bound) {
             return connection.refersTo(bound.connection());
         }
@@ -43,6 +50,9 @@ final class ReplicaReads {
     /** Those from a replica that may have been further behind than the declared lag. */
     private final ReadTimes readsBeyondLag = new ReadTimes();
 
+    /** Those from the primary. Recorded only after the first read from a replica. */
+    private final ReadTimes primaryReads = new ReadTimes();
+
     /** No transaction is inspected in an application without a Spring cache manager of Concord's. */
     private volatile boolean hasLoads;
 
@@ -58,9 +68,9 @@ final class ReplicaReads {
         }
     }
 
-    void findPrimaries() {
+    void findPrimaries(ConfigurableBeanFactory beans) {
         sources.findPrimaries();
-        sources.findUnroutedReplica();
+        sources.findUnroutedReplica(beans);
     }
 
     /** Announces a cache manager. Its first load, which needs no annotation, may come too late to ask the connection that was read. */
@@ -123,8 +133,8 @@ final class ReplicaReads {
             }
         }
         for (Object holder : TransactionSynchronizationManager.getResourceMap().values()) {
-            if (holders.get(holder) instanceof Use use && use.role != ServerRole.PRIMARY) {
-                recordRead(use.isBeyondLag ? Route.BEYOND_LAG : Route.REPLICA);
+            if (holders.get(holder) instanceof Use use) {
+                recordRead(use.route());
             }
         }
     }
@@ -143,18 +153,31 @@ final class ReplicaReads {
         }
         if (route != Route.PRIMARY) {
             replicaReads.record();
+        } else if (!replicaReads.isEmpty()) {
+            primaryReads.record();
         }
     }
 
-    /** Like {@link #watchThread}. Spring binds the connections of all data sources to a transaction, but outside one they cannot be seen. */
+    /**
+     * Like {@link #watchThread}, but a method that was not seen to read may have left that to another thread. Spring binds the connections of all data
+     * sources to a transaction, but outside one they cannot be seen.
+     */
     Supplier<Duration> watchLoad(long beganNanos) {
-        return sources.hasUnroutedReplica() && !TransactionSynchronizationManager.isSynchronizationActive()
-                ? () -> lag
-                : watchThread(beganNanos);
+        boolean mayBeUnseen =
+                sources.hasUnroutedReplica() && !TransactionSynchronizationManager.isSynchronizationActive();
+        Supplier<Duration> onThread = watchThread(beganNanos);
+        return () -> {
+            Duration seen = onThread.get();
+            if (seen.isZero() && !primaryReads.hasOnThreadSince(beganNanos)) {
+                seen = lagIf(reads -> reads.hasSince(beganNanos));
+            }
+            return seen.isZero() && mayBeUnseen ? lag : seen;
+        };
     }
 
     Supplier<Duration> watchAsynchronousLoad(long beganNanos) {
-        return sources.hasUnroutedReplica() ? () -> lag : watchAllThreads(beganNanos);
+        Supplier<Duration> anywhere = watchAllThreads(beganNanos);
+        return sources.hasUnroutedReplica() ? () -> Collections.max(List.of(lag, anywhere.get())) : anywhere;
     }
 
     /** The {@link SourceLag} of a method that computes its result on the calling thread. */

@@ -9,6 +9,7 @@ import io.concordcache.spring.compat.LazyConnections;
 import io.concordcache.spring.compat.ObservedRoutes;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -16,15 +17,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.jdbc.datasource.ConnectionProxy;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Decides which connections of an application's data sources lead to read replicas. Loaded only with Spring JDBC. Thread-safe. */
@@ -73,13 +77,13 @@ final class ReplicaSources {
         LazyConnectionDataSourceProxy lazy = unwrap(source, LazyConnectionDataSourceProxy.class);
         if (router != null) {
             routers.add(router);
-        } else if (pools instanceof Set<DataSource> starting) {
-            starting.add(poolOf(source));
         }
         if (lazy != null && LazyConnections.hasReadOnlyTarget(lazy)) {
             replicated.putIfAbsent(lazy, ReplicaDetector.withSharedAnswers());
         } else if (router != null && settings.isExplicit()) {
             replicated.putIfAbsent(router, ReplicaDetector.withSharedAnswers());
+        } else if (router == null && pools instanceof Set<DataSource> starting) {
+            starting.add(poolOf(source));
         }
     }
 
@@ -96,19 +100,39 @@ final class ReplicaSources {
         });
     }
 
-    /** Looks for a replica that the application uses without routing, if it has several pools or declares a lag. Blocks. */
-    void findUnroutedReplica() {
+    /** Looks for a replica that the application uses without routing, if it has several data sources or declares a lag. Blocks. */
+    void findUnroutedReplica(ConfigurableBeanFactory beans) {
         Set<DataSource> all = Objects.requireNonNullElse(pools, Set.of());
         pools = null;
-        hasUnroutedReplica = routers.isEmpty()
-                && replicated.isEmpty()
-                && settings.lag().isPositive()
-                && (all.size() > 1 || settings.isExplicit())
-                && all.stream().anyMatch(this::reportsReplica);
+        boolean hasRouting = !routers.isEmpty() || !replicated.isEmpty();
+        hasUnroutedReplica = settings.lag().isPositive()
+                && (hasRouting || all.size() > 1 || settings.isExplicit())
+                && all.stream()
+                        .filter(pool -> !hasRouting || !isOnlyRoutedTo(pool, beans))
+                        .anyMatch(this::reportsReplica);
         if (hasUnroutedReplica) {
             LOG.info(
                     "A data source leads to a read replica, so concord.replica-lag applies to all cached methods outside transactions");
         }
+    }
+
+    /** Returns whether Spring has given the pool's beans to other data sources, and to no bean that may read from it. */
+    private boolean isOnlyRoutedTo(DataSource pool, ConfigurableBeanFactory beans) {
+        List<@Nullable Object> users = Stream.of(beans.getSingletonNames())
+                .filter(name -> beans.getSingleton(name) instanceof DataSource source
+                        && detectorOf(source) == null
+                        && poolOf(source).equals(pool))
+                .flatMap(name -> Stream.of(beans.getDependentBeans(name)))
+                .<@Nullable Object>map(beans::getSingleton)
+                .toList();
+        return users.stream().anyMatch(user -> user instanceof DataSource)
+                && users.stream().allMatch(user -> user instanceof DataSource || isInfrastructure(user));
+    }
+
+    /** Spring Boot's health checks and metrics take all data sources, and a transaction's reads are seen. */
+    private static boolean isInfrastructure(@Nullable Object bean) {
+        return bean instanceof TransactionManager
+                || (bean != null && bean.getClass().getName().startsWith("org.springframework.boot."));
     }
 
     private boolean reportsReplica(DataSource pool) {

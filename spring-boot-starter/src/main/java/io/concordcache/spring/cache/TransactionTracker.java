@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cache.interceptor.CacheErrorHandler;
@@ -104,9 +105,9 @@ final class TransactionTracker {
     }
 
     /** See {@link ReplicaSources#findPrimaries}. */
-    void findPrimaries() {
+    void findPrimaries(ConfigurableBeanFactory beans) {
         if (replicas != null) {
-            replicas.findPrimaries();
+            replicas.findPrimaries(beans);
         }
     }
 

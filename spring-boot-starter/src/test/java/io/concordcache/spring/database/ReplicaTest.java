@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
@@ -214,6 +215,63 @@ class ReplicaTest {
                             70);
                     bank.advanceStoreClock(120);
                     assertThat(bank.balances.get(200, old)).isEqualTo(bank.balances.get(200, () -> -1));
+                });
+    }
+
+    /** A bean that reads from the pool that it is given. */
+    private record Reports(DataSource source) {
+        int lowestBalance() {
+            return new JdbcTemplate(source).queryForObject("select min(balance) from account", Integer.class);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void aRoutedPoolCountsWithoutATransactionIfAnotherBeanHasIt(boolean isShared) {
+        Bank.withJdbc(Routing.READ_ONLY_DATA_SOURCE.of(primaryPool, replicaPool))
+                .withBean(
+                        "replica", HikariDataSource.class, () -> replicaPool, bean -> bean.setAutowireCandidate(false))
+                .withBean(
+                        "router",
+                        AbstractRoutingDataSource.class,
+                        () -> Routing.router(primaryPool, replicaPool, () -> false),
+                        bean -> bean.setDependsOn("replica"),
+                        bean -> bean.setAutowireCandidate(false))
+                .withBean(
+                        Reports.class,
+                        () -> new Reports(isShared ? replicaPool : primaryPool),
+                        bean -> bean.setDependsOn(isShared ? "replica" : "router"))
+                .run(context -> {
+                    Bank bank = new Bank(context);
+                    Map<String, LongFunction<Integer>> method =
+                            Map.of("plain", id -> bank.balances.get(id, context.getBean(Reports.class)::lowestBalance));
+                    assertThat(caching(bank, method, isShared ? 100 : 70)).hasSize(isShared ? 0 : 1);
+                });
+    }
+
+    @Test
+    void aSynchronousMethodMayReadOnAnotherThread() {
+        Bank.withJdbc(Routing.READ_ONLY_DATA_SOURCE.of(primaryPool, replicaPool))
+                .run(context -> {
+                    Bank bank = new Bank(context);
+                    LongFunction<Integer> elsewhere = id -> CompletableFuture.supplyAsync(
+                                    () -> bank.read(() -> bank.select(id)), task -> new Thread(task).start())
+                            .join();
+                    assertNoneIsCached(
+                            bank,
+                            Map.of(
+                                    "plain", id -> bank.balances.get(id, () -> elsewhere.apply(id)),
+                                    "sync", id -> bank.balances.getOnce(id, () -> elsewhere.apply(id))));
+                    LongFunction<Integer> besideAnotherRequest = id -> {
+                        var _ = elsewhere.apply(200);
+                        return bank.write(() -> bank.select(id));
+                    };
+                    assertAllAreCached(
+                            bank,
+                            Map.of(
+                                    "primary", id -> bank.balances.get(id, () -> besideAnotherRequest.apply(id)),
+                                    "no database", id -> bank.balances.get(id, () -> 70)),
+                            70);
                 });
     }
 
@@ -534,6 +592,7 @@ class ReplicaTest {
     }
 
     @Test
+    @Tag("long")
     void aMethodCachesNothingFromAReplicaThatIsTooFarBehind() {
         checkMethodBeyondTheLag(
                 Routing.READ_ONLY_DATA_SOURCE.of(primaryPool, replicaPool),
