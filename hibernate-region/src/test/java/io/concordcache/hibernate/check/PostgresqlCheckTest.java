@@ -53,11 +53,12 @@ class PostgresqlCheckTest extends ServerCheckContract {
         return "select set_config('search_path', 'other', true)";
     }
 
-    /** Overrides the contract's tag. */
     @Test
-    @Override
-    void privateCachesPauseWhileTwoInstancesRun() {
-        super.privateCachesPauseWhileTwoInstancesRun();
+    void instancesWithPrivateCachesSeeEachWrite() {
+        SessionFactory first = start(Map.of(STORE, PRIVATE));
+        awaitHits(first, 100);
+
+        assertBothSeeEachWrite(first, startElsewhere(Map.of(STORE, PRIVATE)));
     }
 
     @Test
