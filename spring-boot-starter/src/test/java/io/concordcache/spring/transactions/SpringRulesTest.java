@@ -104,17 +104,17 @@ class SpringRulesTest {
         OnAMember() {
             super(StoreRole.MEMBER);
         }
-
-        @Test
-        void aDirectPutOfTheSameClassWeakensNoEviction() {
-            assertThatADirectPutOfTheSameClassWeakensNoEviction();
-        }
     }
 
     @Nested
     class OnAClient extends SpringRulesContract {
         OnAClient() {
             super(StoreRole.CLIENT);
+        }
+
+        @Test
+        void aDirectPutOfTheSameClassWeakensNoEviction() {
+            assertThatADirectPutOfTheSameClassWeakensNoEviction();
         }
     }
 

@@ -14,6 +14,12 @@ public interface Coroutines {
 
     Mono<String> withTwoAnnotations(String key, Supplier<Mono<String>> body);
 
+    /** Caches its result in {@code b}, and evicts the key from {@code a}. */
+    Mono<String> readAndEvict(String key, Supplier<Mono<String>> body);
+
+    /** Evicts the key from {@code b} before it looks there. */
+    Mono<String> reload(String key, Supplier<Mono<String>> body);
+
     Mono<String> refreshed(String key, String value);
 
     /** Returns the coroutine names that a cached function and an uncached flow see when their caller has this one. */

@@ -45,6 +45,14 @@ open class Suspending {
     @Caching(cacheable = [Cacheable("a", key = "#key"), Cacheable("b", key = "#key")])
     open suspend fun withTwoAnnotations(key: String, body: Body) = read(key, body)
 
+    @Cacheable("b", key = "#key")
+    @CacheEvict("a", key = "#key")
+    open suspend fun readAndEvict(key: String, body: Body) = read(key, body)
+
+    @Cacheable("b", key = "#key")
+    @CacheEvict("b", key = "#key", beforeInvocation = true)
+    open suspend fun reload(key: String, body: Body) = read(key, body)
+
     @Cacheable("refreshed", key = "#key")
     open suspend fun refreshed(key: String, value: String) = value
 
@@ -101,6 +109,10 @@ class KotlinCoroutines(private val values: Suspending, private val flows: Suspen
     override fun inTwoCaches(key: String, body: Body) = mono(Unconfined) { values.inTwoCaches(key, body) }
 
     override fun withTwoAnnotations(key: String, body: Body) = mono(Unconfined) { values.withTwoAnnotations(key, body) }
+
+    override fun readAndEvict(key: String, body: Body) = mono(Unconfined) { values.readAndEvict(key, body) }
+
+    override fun reload(key: String, body: Body) = mono(Unconfined) { values.reload(key, body) }
 
     override fun refreshed(key: String, value: String) = mono(Unconfined) { values.refreshed(key, value) }
 
