@@ -202,6 +202,11 @@ class InjectedDataSourcesTest {
                     repository.ofConstructor.getLast(),
                     container.select(RepositoryWithSetter.class).get().source);
             assertThat(passivated(inherited)).hasSameClassAs(inherited);
+            DataSource ofAnotherBean = container.select(Repository.class).get().ofField;
+            assertThat(repository.ofField)
+                    .isEqualTo(ofAnotherBean)
+                    .hasSameHashCodeAs(ofAnotherBean)
+                    .isNotEqualTo(inherited);
             assertThat(repository.ofField.unwrap(JdbcDataSource.class)).isSameAs(repository.ofClass);
             try (Connection connection = inherited.getConnection()) {
                 assertThat(connection).isInstanceOf(JdbcConnection.class);

@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -35,9 +34,6 @@ final class SeparateCaches {
 
     /** An instance that has lost its locks, as by {@code DISCARD ALL}, takes them again at its next poll. */
     private static final long ABSENCE_NANOS = CheckSchedule.BUSY_PING_NANOS + TimeUnit.MILLISECONDS.toNanos(500);
-
-    /** Stands for all stores without a port, because those of one JVM invalidate each other. */
-    private static final int THIS_JVM = InstanceLocks.keyOf(UUID.randomUUID().toString());
 
     /** The keys of this JVM's session factories. An application with several of them has the same ones in each instance. */
     private static final Set<Integer> OWN = ConcurrentHashMap.newKeySet();
@@ -71,8 +67,11 @@ final class SeparateCaches {
         store = context.store().store();
         isLocal = !store.isClustered() && !NodeRegistry.acceptsClients(store);
         // Only the prefix is always equal on the instances of a shared store, which may be down or restart.
-        key = isLocal ? THIS_JVM : InstanceLocks.keyOf("prefix " + context.qualify(""));
+        key = isLocal ? LocalCacheKey.VALUE : InstanceLocks.keyOf("prefix " + context.qualify(""));
         OWN.add(key);
+        if (isLocal) {
+            LocalCacheKey.acquire();
+        }
     }
 
     /** Makes the first search. */
@@ -88,8 +87,16 @@ final class SeparateCaches {
         }
     }
 
+    /** Prefers the tables of cached roles. The query cache could read any, but unrelated applications often share one, such as a log. */
     private Set<String> tables(ConnectionDefaults defaults) {
+        Set<String> ofRoles = context.mapping().cachedRoles().stream()
+                .flatMap(role -> context.mapping().sourcesOf(role).stream())
+                .map(SqlNames::normalize)
+                .collect(Collectors.toSet());
         return context.mapping().tables().stream()
+                .filter(table -> ofRoles.isEmpty()
+                        || ofRoles.contains(
+                                SqlNames.normalize(table.getTableName().getText())))
                 .filter(table ->
                         !TABLES_OF_CONCORD.contains(table.getTableName().getText()))
                 .map(table -> SqlNames.qualified(schemaOf(table, defaults) + "." + table.getTableName()))
@@ -119,7 +126,9 @@ final class SeparateCaches {
         if (primary == null || !(locks instanceof InstanceLocks own)) {
             return;
         }
-        boolean hasOtherKey = own.findsOther(connection, Set.copyOf(OWN));
+        boolean hasOtherKey = own.findsOther(
+                connection,
+                Stream.concat(OWN.stream(), LocalCacheKey.ended().stream()).toList());
         boolean hasOtherStore = own.areGranted()
                 && storeLocks instanceof StoreLocks stores
                 && stores.findsOther(connection, storeId.get());
@@ -185,5 +194,8 @@ final class SeparateCaches {
             all.add(own);
         }
         InstanceLocks.close(all, context.sessionFactory());
+        if (isLocal) {
+            LocalCacheKey.release(all.stream().anyMatch(InstanceLocks::areGranted));
+        }
     }
 }

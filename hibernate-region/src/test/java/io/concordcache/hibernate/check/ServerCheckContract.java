@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import javax.sql.DataSource;
 import org.hibernate.JDBCException;
 import org.hibernate.SessionFactory;
 import org.junit.jupiter.api.Tag;
@@ -155,10 +156,13 @@ abstract class ServerCheckContract extends RestartContract {
 
     @Test
     @Tag("long")
-    void privateCachesOfOneJvmKeepTheirHitsAfterARestart() {
-        SessionFactory stopped = startElsewhere(Map.of(STORE, PRIVATE, DATA_SOURCE, pool(3)));
+    void privateCachesOfOneJvmKeepTheirHitsAfterARestart() throws SQLException {
+        DataSource pool = pool(3);
+        SessionFactory stopped = startElsewhere(Map.of(STORE, PRIVATE, DATA_SOURCE, pool));
         awaitHits(stopped, 100);
-        stopped.close();
+        try (Connection _ = pool.getConnection()) { // it keeps its locks
+            stopped.close();
+        }
 
         assertHitsAtOnce(start(Map.of(STORE, PRIVATE)));
         assertHitsAtOnce(start(Map.of(STORE, PRIVATE)));

@@ -35,10 +35,10 @@ public final class DataSourceProxy implements InvocationHandler, Serializable {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // a proxy equals only itself
     public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
         return switch (method.getName()) {
-            case "equals" -> proxy == arguments[0];
+            // A transaction manager finds its connection by the data source, of which each injection has another proxy.
+            case "equals" -> arguments[0] instanceof DataSource other && target.equals(targetOf(other));
             case "isWrapperFor" ->
                 ((Class<?>) arguments[0]).isInstance(target) || target.isWrapperFor((Class<?>) arguments[0]);
             case "unwrap" -> {
