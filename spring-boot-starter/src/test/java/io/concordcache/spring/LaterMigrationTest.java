@@ -6,13 +6,13 @@ import static org.awaitility.Awaitility.await;
 import java.time.Duration;
 import java.util.UUID;
 import javax.sql.DataSource;
+import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** A running application notices the migration of a separate job, without Hibernate's database check. */
 @Tag("long")
@@ -30,8 +30,8 @@ class LaterMigrationTest {
 
     @Test
     void aMigrationDiscardsTheResultsButAFailedQueryDoesNot() {
-        DriverManagerDataSource database =
-                new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+        JdbcDataSource database = new JdbcDataSource();
+        database.setURL("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
         JdbcTemplate job = new JdbcTemplate(database);
         job.execute("create table flyway_schema_history(installed_on timestamp)");
         Boot.with()
@@ -44,7 +44,7 @@ class LaterMigrationTest {
                     job.execute("insert into flyway_schema_history values (now())");
                     await().atMost(Duration.ofSeconds(30)).until(() -> prices.get(1000) == 1000);
 
-                    database.setUsername("unknown");
+                    database.setUser("unknown");
                     await("hits")
                             .during(Duration.ofSeconds(7))
                             .atMost(Duration.ofSeconds(20))

@@ -49,7 +49,7 @@ public final class AnnotatedCall {
     /** Whether a commit in the method has changed an entity, of which the method's result may have copied the earlier state. */
     private volatile boolean hasOutdatedCopies;
 
-    /** Tests a DTO against the entities of the method's last commit; null without one. */
+    /** Tests a DTO against the entities of the method's commits; null without one. */
     private @Nullable Predicate<VersionCopy> isOlderCopy;
 
     /** The method's own database transaction while it lasts. It borrows the locks, so that they do not refuse its values. */
@@ -391,7 +391,8 @@ public final class AnnotatedCall {
     synchronized void beforeCommit(CacheTransaction inner) {
         if (hasChanges()) {
             inner.onFlushedChange(() -> hasOutdatedCopies = true);
-            isOlderCopy = inner.findOlderCopies();
+            Predicate<VersionCopy> isOlder = inner.findOlderCopies();
+            isOlderCopy = isOlderCopy == null ? isOlder : isOlderCopy.or(isOlder);
         }
         if (inner.equals(borrower)) {
             takeLocksBack(inner);

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * @param unmapped the fields that are cached but never flushed
  * @param state the other fields
  * @param isJdkContainer whether it inherits its elements from a collection or map of the JDK
- * @param versions the fields that are named like a version
+ * @param versions the fields that are named like a version, except for text
  * @param id the fields of that name
  */
 record ObjectLayout(
@@ -92,7 +92,9 @@ record ObjectLayout(
                 generated,
                 unmapped,
                 state,
-                named(stored, "version|.*Version"),
+                named(stored, "version|.*Version").stream()
+                        .filter(field -> field.getType() != String.class)
+                        .toList(),
                 named(stored, "id"));
     }
 

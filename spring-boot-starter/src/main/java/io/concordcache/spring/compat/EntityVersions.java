@@ -2,6 +2,7 @@ package io.concordcache.spring.compat;
 
 import io.concordcache.transactions.VersionCopy;
 import jakarta.persistence.EntityManager;
+import jakarta.persistence.metamodel.EntityType;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -14,8 +15,8 @@ public final class EntityVersions {
     private EntityVersions() {}
 
     /**
-     * Returns a test of whether a copy is older than an entity with its id is now or, without such an entity, than any. Returns null for
-     * another JPA provider.
+     * Returns a test of whether a copy may be older than its entity, which a cleared session no longer has. A copy without an id is compared with
+     * all entities. Returns null for another JPA provider.
      */
     public static @Nullable Predicate<VersionCopy> findOlderCopies(EntityManager manager) {
         if (!(manager.getDelegate() instanceof SessionImplementor session)) {
@@ -29,7 +30,9 @@ public final class EntityVersions {
                 byId.merge(VersionCopy.idOf(entry.getId()), rank, Math::max);
             }
         }
-        long newest = byId.values().stream().reduce(Long.MIN_VALUE, Math::max);
-        return copy -> copy.rank() < (copy.id() == null ? newest : byId.getOrDefault(copy.id(), newest));
+        long newest = byId.values().stream().reduce(Math::max).orElse(Long.MAX_VALUE);
+        boolean hasVersions = manager.getMetamodel().getEntities().stream().anyMatch(EntityType::hasVersionAttribute);
+        return copy -> hasVersions
+                && copy.rank() < (copy.id() == null ? newest : byId.getOrDefault(copy.id(), Long.MAX_VALUE));
     }
 }

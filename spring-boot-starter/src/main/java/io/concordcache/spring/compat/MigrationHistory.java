@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,11 +22,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.PropertyAccessorFactory;
+import org.springframework.jdbc.datasource.AbstractDriverBasedDataSource;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.SmartDataSource;
 
 /** The history tables of Flyway or Liquibase in one database. Needs neither tool on the class path. Thread-safe. */
 public final class MigrationHistory {
+    /** The time between two checks that each need a login, or that follow a failure. */
+    private static final long COSTLY_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private static final Logger LOG = LoggerFactory.getLogger(MigrationHistory.class);
 
     /**
@@ -61,6 +66,8 @@ public final class MigrationHistory {
 
     /** The queries of the last reading that the database has allowed, and their answers. */
     private volatile Map<String, String> answers = Map.of();
+
+    private volatile long dueNanos = System.nanoTime();
 
     private MigrationHistory(Supplier<@Nullable Object> dataSource, Supplier<List<Table>> tables, boolean hasTool) {
         this.dataSource = dataSource;
@@ -124,13 +131,18 @@ public final class MigrationHistory {
 
     /** Like {@link #read}, for any thread, but first repeats only the known queries. Returns null if they fail, or show no change. */
     public @Nullable Reading readIfChanged() {
-        return mayChange() && hasOtherAnswers() ? new Reading(read().tables, true) : null;
+        return mayChange() && System.nanoTime() - dueNanos >= 0 && hasOtherAnswers()
+                ? new Reading(read().tables, true)
+                : null;
     }
 
     private boolean hasOtherAnswers() {
         try {
             if (!(dataSource.get() instanceof DataSource source) || (SpringCheck.HAS_JDBC && Jdbc.mayShare(source))) {
                 return false;
+            }
+            if (last == null || (SpringCheck.HAS_JDBC && Jdbc.isUnpooled(source))) {
+                dueNanos = System.nanoTime() + COSTLY_PAUSE_NANOS;
             }
             if (last == null) {
                 return query() != null;
@@ -150,6 +162,11 @@ public final class MigrationHistory {
 
     /** Loaded only with Spring JDBC. */
     private static final class Jdbc {
+        /** Spring Boot makes such a data source for a migration tool with a user of its own. */
+        static boolean isUnpooled(DataSource source) {
+            return source instanceof AbstractDriverBasedDataSource;
+        }
+
         /** Returns whether another thread may have a transaction on the connection that it gives. */
         static boolean mayShare(DataSource source) {
             return source instanceof SmartDataSource

@@ -362,6 +362,18 @@ class ReturnedValuesTest {
         }
 
         @Test
+        void aDtoIsNotStoredIfItsEntityHasLeftTheSession() {
+            Card card = new Card();
+            methods.newTransaction(() -> entities.persist(card));
+            methods.transactionalPut("dto", new CardDto(card.id, 0), () -> {
+                entities.find(Card.class, card.id).number = "4712";
+                entities.flush();
+                entities.clear();
+            });
+            assertThat(methods.get("dto", () -> "miss")).isEqualTo("miss");
+        }
+
+        @Test
         void aDtoIsStoredOnlyIfItHasTheVersionOfItsMethodsFlush() {
             for (BiConsumer<Object, Runnable> put : List.<BiConsumer<Object, Runnable>>of(
                     (dto, body) -> methods.transactionalPut("dto", dto, body),
