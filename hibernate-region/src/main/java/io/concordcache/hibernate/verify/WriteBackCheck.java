@@ -26,7 +26,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
 import org.hibernate.cache.spi.entry.CacheEntry;
-import org.hibernate.collection.spi.PersistentCollection;
+import org.hibernate.collection.spi.AbstractPersistentCollection;
 import org.hibernate.engine.spi.CollectionKey;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.EntityKey;
@@ -279,11 +279,12 @@ public final class WriteBackCheck
         refuseIfUntracked(event);
     }
 
+    /** The event of a stateless session throws if it is asked for its session. */
     private void refuseIfUntracked(AbstractCollectionEvent event) {
-        if (event.getCollection() instanceof PersistentCollection<?> collection
+        if (event.getCollection() instanceof AbstractPersistentCollection<?> collection
                 && collection.getRole() instanceof String role
                 && collection.getKey() instanceof Object key
-                && event.getSession() instanceof SharedSessionContractImplementor session
+                && collection.getSession() instanceof SharedSessionContractImplementor session
                 && SessionHits.find(session) instanceof SessionHits hits
                 && hits.hasUntracked(role)) {
             throw refuseReadOnlyHit(event.getAffectedOwnerEntityName(), key);

@@ -1,6 +1,7 @@
 package io.concordcache.spring.cache;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.concordcache.raft.jdbc.PrimaryConnections;
 import io.concordcache.raft.jdbc.ProbePoint;
 import io.concordcache.raft.jdbc.ReplicaDetector;
 import io.concordcache.raft.jdbc.ReplicaLagMeter;
@@ -188,7 +189,7 @@ final class ReplicaSources {
                         detectorOf(plain) == null
                                 ? ReplicaLagMeter.Scope.ANY_DATABASE
                                 : ReplicaLagMeter.Scope.ONE_DATABASE,
-                        ReplicaLagMeter.Primary.of(plain)));
+                        PrimaryConnections.of(plain)));
     }
 
     void close() {

@@ -32,7 +32,7 @@ final class PrimarySampler {
      */
     record History(List<Sample> samples, boolean hasFailed) {}
 
-    private final ReplicaLagMeter.Primary primary;
+    private final PrimaryConnections primary;
     private final long periodNanos;
     private final long intervalNanos;
     private volatile History history = new History(List.of(), false);
@@ -45,7 +45,7 @@ final class PrimarySampler {
     private long dueNanos = System.nanoTime();
     private long askedNanos;
 
-    PrimarySampler(ReplicaLagMeter.Primary primary, long periodNanos, long intervalNanos) {
+    PrimarySampler(PrimaryConnections primary, long periodNanos, long intervalNanos) {
         this.primary = primary;
         this.periodNanos = periodNanos;
         this.intervalNanos = intervalNanos;

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,24 +24,6 @@ public final class ReplicaLagMeter implements AutoCloseable {
 
     /** PostgreSQL shows an asynchronous commit up to 600 ms before it is in the flushed log. */
     private static final long FLUSH_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    /** Lends a connection that is outside any transaction, and usually leads to the primary. */
-    public interface Primary {
-        void lend(Work work) throws SQLException;
-
-        static Primary of(DataSource source) {
-            return work -> {
-                try (Connection connection = source.getConnection()) {
-                    work.run(connection);
-                }
-            };
-        }
-    }
-
-    /** Work on a connection, which it must not close. */
-    public interface Work {
-        void run(Connection connection) throws SQLException;
-    }
 
     /** Which rows the connections of a data source show. */
     public enum Scope {
@@ -71,7 +52,7 @@ public final class ReplicaLagMeter implements AutoCloseable {
     /** Until then, a replica that is within the lag may have just caught up. */
     private volatile long suspectUntilNanos = System.nanoTime();
 
-    public ReplicaLagMeter(Duration lag, Scope scope, Primary primary) {
+    public ReplicaLagMeter(Duration lag, Scope scope, PrimaryConnections primary) {
         this.lag = lag;
         this.scope = scope;
         validityNanos = lag.toNanos() - Math.min(FLUSH_NANOS, lag.toNanos() / SAMPLES_PER_LAG);
