@@ -2,9 +2,11 @@ package io.concordcache.hibernate.verify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.concordcache.hibernate.Deployment;
 import io.concordcache.hibernate.EnhancingClassLoader;
+import io.concordcache.hibernate.compat.reflect.HibernateVersion;
 import jakarta.persistence.Cacheable;
 import jakarta.persistence.Column;
 import jakarta.persistence.DiscriminatorColumn;
@@ -292,6 +294,7 @@ class UnusualWriteBackTest extends WriteBackFixture {
 
     @Test
     void aCachedQuerySuppliesNoMutableEntityToAStatelessSession() throws Exception {
+        assumeTrue(HibernateVersion.isAtLeast(7, 0), "earlier stateless sessions have no cache mode");
         openTowns(Town.class);
         String hql = "from Town where id = 1";
         cache(session -> query(session, hql, Town.class));
