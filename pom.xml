@@ -112,6 +112,7 @@
       io.concordcache.hibernate.QueryUse
       io.concordcache.hibernate.RegionFactorySelector
       io.concordcache.hibernate.SqlChanges
+      io.concordcache.hibernate.cdi.DataSourceInjectionExtension
       io.concordcache.jcache.CacheEventGapListener
       io.concordcache.jcache.CacheHandle
       io.concordcache.jcache.CacheOutcomeUnknownException
