@@ -14,7 +14,7 @@ final class Precautions {
     /** The changes whose entries may be results, and which are therefore locked. */
     private final List<ExpectedChange> locked = new ArrayList<>(0);
 
-    /** The changes that would remove all results. They are not locked while the method runs in a transaction. */
+    /** The changes whose keys are unknown. They would remove all results, and are therefore not locked while the method runs in a transaction. */
     private final List<ExpectedChange> postponed = new ArrayList<>(0);
 
     void add(ExpectedChange change) {
@@ -33,8 +33,12 @@ final class Precautions {
         return !postponed.isEmpty();
     }
 
-    List<CacheTarget> postponedTargets() {
-        return postponed.stream().map(ExpectedChange::target).toList();
+    /** Returns the caches in which any result may change. */
+    List<CacheTarget> wholeTargets() {
+        return expected.stream()
+                .filter(change -> change.key() == null && change.target().hasSoftLocks())
+                .map(ExpectedChange::target)
+                .toList();
     }
 
     /** Returns whether a change has no lock yet. */
@@ -57,7 +61,7 @@ final class Precautions {
             if (!target.hasSoftLocks()) {
                 return; // another provider's entry is removed only after the method
             }
-            if (change.key() == null && isInTransaction) {
+            if (change.certainty() == Certainty.UNKNOWN_KEY && isInTransaction) {
                 postponed.add(change);
                 unlocked.add(change);
             } else {
@@ -130,11 +134,10 @@ final class Precautions {
      *     empties the cache.
      */
     void invalidate(CacheTransaction holder, boolean isCovered) {
-        List<ExpectedChange> waiting = postponed.stream()
-                .filter(change -> change.certainty() == Certainty.UNKNOWN_KEY && isCovered)
-                .toList();
-        waiting.forEach(change -> holder.reserveResultsAtCommit(change.target()));
-        postponed.removeAll(waiting);
+        if (isCovered) {
+            postponed.forEach(change -> holder.reserveResultsAtCommit(change.target()));
+            postponed.clear();
+        }
         reservePostponed(holder);
         expected.stream()
                 .filter(change -> !change.target().hasSoftLocks())

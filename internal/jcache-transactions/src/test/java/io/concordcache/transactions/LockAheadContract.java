@@ -59,6 +59,16 @@ public abstract class LockAheadContract extends FailureRulesContract {
         });
     }
 
+    /** No rollback undoes a remote call, so a crash in the method must not leave the old value. */
+    @Test
+    public void aClearInATransactionLocksItsCacheWhileItsMethodRuns() {
+        for (String name : List.of("transactional clear", "clear in a transaction")) {
+            String key = cachedKey();
+            writers().get(name).accept(key, () -> assertIsLocked(key, name));
+            assertIsReloaded(key, name);
+        }
+    }
+
     @Test
     public void aMethodReadsItsOwnChange() {
         writers().forEach((name, write) -> {

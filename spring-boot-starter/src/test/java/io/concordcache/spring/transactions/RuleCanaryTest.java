@@ -39,7 +39,7 @@ class RuleCanaryTest {
             aPrivateLoadExpires | CacheChanges | ageMillis() <= ttlMillis / 4 | true
             aRollbackLeavesNoUncommittedPut | CacheChanges | if (isCommitted) | if (true)
             aKeyIsLockedWhileItsMethodRuns | GuardedCacheInterceptor | scope.lockAhead(); | ;
-            theRollbackOfAMethodThatThrowsLeavesNoOldValue | Precautions | change.certainty() == Certainty.UNKNOWN_KEY && isCovered | isCovered
+            aClearInATransactionLocksItsCacheWhileItsMethodRuns | Precautions | change.certainty() == Certainty.UNKNOWN_KEY && isInTransaction | change.key() == null && isInTransaction
             aKeyIsLockedUntilItsReactiveTransactionEnds | ReactiveTransactions | !hasEnded && | false &&
             aReactiveRollbackLeavesNoUncommittedValue | ReactiveTransactions | remember(completion.scope); | ;
             aCommitWithoutTheResultLocksAllResults | Precautions | holder.reserveResultsAtCommit(change.target()) | {}
