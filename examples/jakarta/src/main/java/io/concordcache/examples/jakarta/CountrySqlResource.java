@@ -12,6 +12,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /** Changes cached entities with plain SQL, which Concord sees. */
 @Path("sql/countries")
@@ -20,6 +21,7 @@ import javax.sql.DataSource;
 public class CountrySqlResource {
     /** Null in Quarkus, which has a bean instead. */
     @Resource(lookup = "java:comp/DefaultDataSource")
+    @Nullable
     DataSource resource;
 
     @Inject
