@@ -304,7 +304,11 @@ public final class AnnotationSupport {
 
     CacheUpdate beginUpdate() {
         components.checkOpen();
-        return new CacheUpdate(components.client, components.expiry, System::nanoTime);
+        return new CacheUpdate(components.client, components.expiry, System::nanoTime, writesThrough());
+    }
+
+    void deleteSwept(CacheUpdate update) {
+        components.writes.forChunksOf(update.takeSwept().iterator(), cache::removeAll);
     }
 
     /** Makes a write that concerns no key of the application. */

@@ -294,6 +294,11 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
             }
 
             @Override
+            public void deleteSwept() {
+                support.deleteSwept(update);
+            }
+
+            @Override
             public void save(List<Object> ids, boolean mayWait) {
                 List<Bytes> keys = ids.stream().map(Bytes.class::cast).toList();
                 if (support.refreshesAhead()) {

@@ -201,7 +201,7 @@ public final class AnnotatedCall {
     /** A method that clears a cache, or whose key is unknown, may outdate any result, and its transaction sees that write at once. */
     private synchronized void hideResultsIn(CacheTransaction transaction) {
         if (hasChanges()) {
-            precautions.wholeTargets().forEach(target -> reveals.add(transaction.hideResults(target)));
+            precautions.postponedTargets().forEach(target -> reveals.add(transaction.hideResults(target)));
             earlyChanges.stream()
                     .filter(change -> change.key() == null)
                     .forEach(change -> reveals.add(transaction.hideResults(change.target())));

@@ -145,9 +145,15 @@ final class CacheChanges {
 
     /** Returns whether the transaction could see an entry. */
     boolean evict(@Nullable Object key, Eviction kind, long sequence) {
-        boolean wasWritten =
-                !kind.isReservation() && access.writesThrough() && CacheTarget.removeWithWriter(access, key);
+        boolean wasWritten = !kind.isReservation() && access.writesThrough() && removeWithWriter(key);
         return remove(key, kind, sequence) || wasWritten;
+    }
+
+    private boolean removeWithWriter(@Nullable Object key) {
+        if (key == null) {
+            update.deleteSwept();
+        }
+        return CacheTarget.removeWithWriter(access, key);
     }
 
     /** Locks the whole cache, and removes all but its direct puts. */
@@ -322,7 +328,7 @@ final class CacheChanges {
 
     void recordStored(Object key) {
         Object id = access.id(key);
-        if (removalOf(id) == null) {
+        if (removalOf(id) == null && !hasRemovedResults) {
             values.remove(id);
         } else {
             keepStored(id);

@@ -14,7 +14,7 @@ final class Precautions {
     /** The changes whose entries may be results, and which are therefore locked. */
     private final List<ExpectedChange> locked = new ArrayList<>(0);
 
-    /** The changes whose keys are unknown. They would remove all results, and are therefore not locked while the method runs in a transaction. */
+    /** The changes that would remove all results, in a transaction. Only a certain clear is also locked before the method. */
     private final List<ExpectedChange> postponed = new ArrayList<>(0);
 
     void add(ExpectedChange change) {
@@ -33,12 +33,8 @@ final class Precautions {
         return !postponed.isEmpty();
     }
 
-    /** Returns the caches in which any result may change. */
-    List<CacheTarget> wholeTargets() {
-        return expected.stream()
-                .filter(change -> change.key() == null && change.target().hasSoftLocks())
-                .map(ExpectedChange::target)
-                .toList();
+    List<CacheTarget> postponedTargets() {
+        return postponed.stream().map(ExpectedChange::target).toList();
     }
 
     /** Returns whether a change has no lock yet. */
@@ -61,12 +57,12 @@ final class Precautions {
             if (!target.hasSoftLocks()) {
                 return; // another provider's entry is removed only after the method
             }
-            if (change.certainty() == Certainty.UNKNOWN_KEY && isInTransaction) {
+            boolean isPostponed = change.key() == null && isInTransaction;
+            if (isPostponed) {
                 postponed.add(change);
-                unlocked.add(change);
-            } else {
-                (target.mayBeResult(change.key()) ? locked : unlocked).add(change);
             }
+            boolean isLockedNow = !isPostponed || change.certainty() == Certainty.CERTAIN;
+            (isLockedNow && target.mayBeResult(change.key()) ? locked : unlocked).add(change);
         });
         holder.lockConcurrently(locked, isInTransaction);
         failures.forEach(locked, change -> holder.lockResults(change.target(), change.key()));
@@ -134,10 +130,11 @@ final class Precautions {
      *     empties the cache.
      */
     void invalidate(CacheTransaction holder, boolean isCovered) {
-        if (isCovered) {
-            postponed.forEach(change -> holder.reserveResultsAtCommit(change.target()));
-            postponed.clear();
-        }
+        List<ExpectedChange> waiting = postponed.stream()
+                .filter(change -> change.certainty() == Certainty.UNKNOWN_KEY && isCovered)
+                .toList();
+        waiting.forEach(change -> holder.reserveResultsAtCommit(change.target()));
+        postponed.removeAll(waiting);
         reservePostponed(holder);
         expected.stream()
                 .filter(change -> !change.target().hasSoftLocks())

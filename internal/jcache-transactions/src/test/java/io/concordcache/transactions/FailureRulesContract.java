@@ -54,10 +54,16 @@ public abstract class FailureRulesContract extends ValueRulesContract {
     }
 
     /** Ends a lock on the whole cache. */
-    @SuppressWarnings("unchecked") // a class literal has no type arguments
     private void recreateCache() {
-        CompleteConfiguration<Object, Object> configuration =
-                manager.getCache("prices").getConfiguration(CompleteConfiguration.class);
+        recreateCache(configuration());
+    }
+
+    @SuppressWarnings("unchecked") // a class literal has no type arguments
+    final CompleteConfiguration<Object, Object> configuration() {
+        return manager.getCache("prices").getConfiguration(CompleteConfiguration.class);
+    }
+
+    final void recreateCache(CompleteConfiguration<Object, Object> configuration) {
         manager.destroyCache("prices");
         manager.createCache("prices", configuration);
         await().pollDelay(Duration.ZERO)

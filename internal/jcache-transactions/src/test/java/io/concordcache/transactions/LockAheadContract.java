@@ -4,15 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.raft.member.StoreRole;
+import java.lang.reflect.Proxy;
 import java.sql.SQLException;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import javax.cache.configuration.MutableConfiguration;
+import javax.cache.integration.CacheWriter;
 import org.junit.jupiter.api.Test;
 
 /** The part of the {@link TransactionRulesContract} about the locks that a method takes before it runs. */
@@ -66,6 +71,46 @@ public abstract class LockAheadContract extends FailureRulesContract {
             String key = cachedKey();
             writers().get(name).accept(key, () -> assertIsLocked(key, name));
             assertIsReloaded(key, name);
+        }
+    }
+
+    @Test
+    public void aClearingMethodThatThrowsDropsItsNestedPut() {
+        String key = cachedKey();
+        methods.newTransaction(() -> assertThatThrownBy(() -> methods.clear(() -> {
+                    methods.put(key, "before the change", NOTHING);
+                    FAIL.run();
+                }))
+                .hasMessage("no mail server"));
+        assertIsReloaded(key, "the method may have changed the row again");
+    }
+
+    @Test
+    public void aClearDeletesThroughTheWriterWhatItsLockHasRemoved() {
+        List<Object> deleted = new CopyOnWriteArrayList<>();
+        @SuppressWarnings("unchecked") // a class literal has no type arguments
+        var writer = (CacheWriter<Object, Object>) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {CacheWriter.class}, (_, method, arguments) -> {
+                    if (method.getName().equals("deleteAll") && arguments[0] instanceof Collection<?> keys) {
+                        deleted.addAll(keys);
+                        keys.clear();
+                    }
+                    return null;
+                });
+        var plain = configuration();
+        recreateCache(new MutableConfiguration<>().setWriteThrough(true).setCacheWriterFactory(() -> writer));
+        try {
+            writers().forEach((name, write) -> {
+                if (name.contains("clear") && !name.contains("key from the result")) {
+                    methods.clear(NOTHING);
+                    String key = cachedKey();
+                    deleted.clear();
+                    write.accept(key, NOTHING);
+                    assertThat(deleted).as(name).hasSize(1);
+                }
+            });
+        } finally {
+            recreateCache(plain);
         }
     }
 

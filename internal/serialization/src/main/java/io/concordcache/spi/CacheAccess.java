@@ -67,6 +67,9 @@ public interface CacheAccess {
          */
         void removeResults(@Nullable DirectPuts puts);
 
+        /** Tells the cache writer to delete the keys that a lock on the whole cache has removed, which a clear would no longer find. */
+        default void deleteSwept() {}
+
         /**
          * Reads the entries with these {@link CacheAccess#id}s before they are removed.
          *

@@ -77,6 +77,9 @@ public final class CacheUpdate {
 
     private final Map<Bytes, Saved> saved = new HashMap<>();
 
+    /** See {@link #takeSwept}. Null unless the cache writes through. */
+    private final @Nullable Set<Bytes> swept;
+
     private boolean wholeCache;
 
     /** Whether the store has confirmed the lock of the whole cache. */
@@ -107,7 +110,8 @@ public final class CacheUpdate {
     /** Whether a command may have been applied. */
     private boolean mayBeLocked;
 
-    public CacheUpdate(CacheClient client, ExpiryEvaluator expiry, LongSupplier nanoTime) {
+    public CacheUpdate(CacheClient client, ExpiryEvaluator expiry, LongSupplier nanoTime, boolean writesThrough) {
+        this.swept = writesThrough ? new LinkedHashSet<>() : null;
         this.nanoTime = nanoTime;
         this.client = client;
         this.expiry = expiry;
@@ -150,6 +154,16 @@ public final class CacheUpdate {
         required = required.or(matches);
         kept.removeIf(matches);
         return wholeCache ? lockAll() : removeSelected(_ -> List.of());
+    }
+
+    /** Returns the keys that the lock on the whole cache has removed since the last call, if the cache writes through. */
+    public List<Bytes> takeSwept() {
+        if (swept == null) {
+            return List.of();
+        }
+        List<Bytes> taken = List.copyOf(swept);
+        swept.clear();
+        return taken;
     }
 
     /** Reads the entries of keys that are about to be removed, for {@link #restoration}. */
@@ -311,6 +325,9 @@ public final class CacheUpdate {
     }
 
     private int lock(List<Bytes> some) {
+        if (wholeCache && swept != null) {
+            swept.addAll(some);
+        }
         Outcome outcome = begin(wholeCache, some);
         if (!outcome.held()) {
             id = newId(); // that of an expired lock cannot be used again

@@ -492,8 +492,13 @@ public final class WritePath<K, V> {
      * an equal key in another form.
      */
     public void forChunksOfKeys(Consumer<Set<K>> removal) {
+        forChunksOf(client.keys(), removal);
+    }
+
+    /** Like {@link #forChunksOfKeys}, for the given keys. */
+    public void forChunksOf(Iterator<Bytes> keys, Consumer<Set<K>> removal) {
         Set<K> chunk = new HashSet<>();
-        for (Iterator<Bytes> keys = client.keys(); keys.hasNext(); ) {
+        while (keys.hasNext()) {
             Bytes bytes = keys.next();
             K key = codec.findKey(bytes);
             if (key == null || codec.rejectsKey(key) || !chunk.add(key)) {

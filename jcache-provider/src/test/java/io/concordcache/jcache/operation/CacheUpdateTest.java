@@ -33,7 +33,10 @@ class CacheUpdateTest {
                 .afterVersion();
         client = new CacheClient(store, cache, "c", ReadLevel.LINEARIZABLE, null, () -> {});
         update = new CacheUpdate(
-                client, ExpiryEvaluator.of(ExpiryRule.ETERNAL, new EternalExpiryPolicy()), () -> millis * 1_000_000);
+                client,
+                ExpiryEvaluator.of(ExpiryRule.ETERNAL, new EternalExpiryPolicy()),
+                () -> millis * 1_000_000,
+                false);
     }
 
     private void pass(int seconds) {

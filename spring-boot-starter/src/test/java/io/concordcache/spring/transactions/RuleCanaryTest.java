@@ -39,7 +39,7 @@ class RuleCanaryTest {
             aPrivateLoadExpires | CacheChanges | ageMillis() <= ttlMillis / 4 | true
             aRollbackLeavesNoUncommittedPut | CacheChanges | if (isCommitted) | if (true)
             aKeyIsLockedWhileItsMethodRuns | GuardedCacheInterceptor | scope.lockAhead(); | ;
-            aClearInATransactionLocksItsCacheWhileItsMethodRuns | Precautions | change.certainty() == Certainty.UNKNOWN_KEY && isInTransaction | change.key() == null && isInTransaction
+            aClearInATransactionLocksItsCacheWhileItsMethodRuns | Precautions | change.certainty() == Certainty.CERTAIN | false
             aKeyIsLockedUntilItsReactiveTransactionEnds | ReactiveTransactions | !hasEnded && | false &&
             aReactiveRollbackLeavesNoUncommittedValue | ReactiveTransactions | remember(completion.scope); | ;
             aCommitWithoutTheResultLocksAllResults | Precautions | holder.reserveResultsAtCommit(change.target()) | {}

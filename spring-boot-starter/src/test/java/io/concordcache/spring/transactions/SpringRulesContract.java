@@ -398,6 +398,18 @@ abstract class SpringRulesContract extends ReactiveRulesContract {
     }
 
     @Test
+    public void aClearRemovesTheDirectPutOfItsMethodBeforeTheCommit() {
+        var context = startContext(manager, "concord.annotations.direct-puts=spring");
+        SpringMethods bean = context.getBean(SpringMethods.class);
+        Cache cache = context.getBean(JCacheCacheManager.class).getCache("prices");
+        bean.get(newKey(), () -> "old");
+        bean.newTransaction(() -> {
+            bean.clear(() -> cache.put("key", "direct"));
+            assertThat(inBackground(() -> cache.get("key")).join()).isNull();
+        });
+    }
+
+    @Test
     public void anUnrelatedDirectPutDoesNotWeakenEvictions() {
         for (String setting : List.of("spring", "guarded")) {
             var context = startContext(manager, "concord.annotations.direct-puts=" + setting);
