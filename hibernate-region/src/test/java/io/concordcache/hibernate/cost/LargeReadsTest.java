@@ -500,12 +500,14 @@ class LargeReadsTest {
     void aShallowResultIsNotSentAgainUntilItChanges() {
         open(Map.of("hibernate.cache.query_cache_layout", "shallow"));
         ToIntFunction<Session> read = session -> list(session, "from Part where machine.id = 1 order by id");
-        run(read, ROWS);
         fillRegionFrom(ROWS + 1);
-        long results = node.getStatistics().getQueryRegionStatistics(QUERIES).getElementCountInMemory();
+        Cost first = run(read, ROWS);
+        Cost second = run(read, ROWS);
 
-        assertThat(results).isEqualTo(1);
-        assertThat(run(read, ROWS).sent).isLessThanOrEqualTo(FREE);
+        assertThat(node.getStatistics().getQueryRegionStatistics(QUERIES).getElementCountInMemory())
+                .isEqualTo(1);
+        assertThat(first.sent).isGreaterThan(first.encodedParts);
+        assertThat(second.sent).as("only parts are sent").isLessThanOrEqualTo(second.encodedParts);
 
         sql("update Part set machine_id = null where id > 10");
         run(read, 10);
