@@ -6,6 +6,7 @@ import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.Deployment;
 import io.concordcache.hibernate.QuietHibernate;
 import io.concordcache.hibernate.WithoutReadTimeout;
+import io.concordcache.hibernate.compat.reflect.HibernateVersion;
 import io.concordcache.hibernate.query.KeyEntities.Author;
 import io.concordcache.hibernate.query.KeyEntities.Book;
 import io.concordcache.hibernate.query.KeyEntities.BookCode;
@@ -292,11 +293,14 @@ class QueryKeyTest {
                 (session, type) -> sql(session, "select code from Book order by id", type),
                 Integer.class,
                 String.class);
-        assertDistinctHits(
-                (session, column) -> sql(session, "select id, author_id from Book order by id", Object.class)
-                        .addScalar(column, Integer.class),
-                "id",
-                "author_id");
+        // Hibernate 7.0 and 7.1 cannot cache a result with unused columns.
+        if (!HibernateVersion.isAtLeast(7, 0) || HibernateVersion.isAtLeast(7, 2)) {
+            assertDistinctHits(
+                    (session, column) -> sql(session, "select id, author_id from Book order by id", Object.class)
+                            .addScalar(column, Integer.class),
+                    "id",
+                    "author_id");
+        }
         assertDistinctHits(
                 (session, type) -> sql(session, "select id, code from Book order by id", type),
                 BookCode.class,
