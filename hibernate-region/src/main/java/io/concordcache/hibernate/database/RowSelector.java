@@ -170,12 +170,17 @@ public final class RowSelector {
         }
     }
 
-    private static <T> List<T> execute(
-            SharedSessionContractImplementor session, String sql, List<Example> parameters, RowReader<T> reader) {
+    private <T> List<T> execute(
+            SharedSessionContractImplementor session, String select, List<Example> parameters, RowReader<T> reader) {
+        // MySQL's driver implements setMaxRows with two further statements.
+        boolean hasLimit = database.get().mvcc() == MvccDatabase.MYSQL;
+        String sql = hasLimit ? select + MvccDatabase.MYSQL.limit(0, MAX_ROWS) : select;
         JdbcCoordinator jdbc = session.getJdbcCoordinator();
         PreparedStatement statement = jdbc.getStatementPreparer().prepareQueryStatement(sql, false, null);
         try {
-            statement.setMaxRows(MAX_ROWS);
+            if (!hasLimit) {
+                statement.setMaxRows(MAX_ROWS);
+            }
             int position = 1;
             for (Example example : parameters) {
                 for (String column : example.columns()) {
