@@ -6,6 +6,8 @@ import io.concordcache.benchmarks.statements.CacheSetup;
 import io.concordcache.benchmarks.statements.Response;
 import io.concordcache.benchmarks.statements.Run;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -19,6 +21,11 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class OrdinaryContract {
+    /** The database check runs every few seconds, whatever the requests are. */
+    private static final Predicate<String> IS_PERIODIC = Pattern.compile(
+                    "pg_catalog|information_schema|@@server_id|_lock")
+            .asPredicate();
+
     /** Set by the subclass before all tests. */
     OrdinaryComparison comparison;
 
@@ -36,7 +43,7 @@ abstract class OrdinaryContract {
         assertThat(comparison.wrongAnswers(concord, writePercent)).isEmpty();
         long checks = run.mix().stream()
                 .flatMap(each -> each.statements().stream())
-                .filter(OrdinaryContract::isCheck)
+                .filter(IS_PERIODIC.or(OrdinaryContract::isCheck))
                 .count();
         assertThat(run.statements() - checks)
                 .as("Concord ran %s%nEhcache ran %s", run.statementCounts(), ehcache.statementCounts())
@@ -57,6 +64,7 @@ abstract class OrdinaryContract {
                         .filter(i -> cached.get(i).statements().stream().anyMatch(OrdinaryContract::isCheck)))
                 .isNotEmpty()
                 .allSatisfy(i -> assertThat(cached.get(i).statements())
+                        .filteredOn(IS_PERIODIC.negate())
                         .hasSizeLessThanOrEqualTo(uncached.get(i).statements().size()));
     }
 
@@ -66,6 +74,7 @@ abstract class OrdinaryContract {
         assertThat(comparison.run(concord, writePercent).warm())
                 .isNotEmpty()
                 .flatMap(Response::statements)
+                .filteredOn(IS_PERIODIC.negate())
                 .isEmpty();
     }
 
