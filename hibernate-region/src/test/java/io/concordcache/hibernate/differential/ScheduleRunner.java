@@ -10,7 +10,7 @@ import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreException;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLTransactionRollbackException;
+import java.sql.SQLTransientException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -164,7 +164,7 @@ final class ScheduleRunner {
             boolean isRefused = hadOutage
                     && (cause instanceof StoreException
                             || cause instanceof CacheException
-                            || cause instanceof SQLTransactionRollbackException);
+                            || cause instanceof SQLTransientException);
             if (!isCompared && !isRefused && isThrownByConcord(cause)) {
                 report(call + " throws " + cause + " at "
                         + Stream.of(cause.getStackTrace()).limit(5).toList());

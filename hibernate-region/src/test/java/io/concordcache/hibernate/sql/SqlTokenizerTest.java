@@ -3,7 +3,6 @@ package io.concordcache.hibernate.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.hibernate.community.dialect.SQLiteDialect;
 import org.hibernate.dialect.CockroachDialect;
 import org.hibernate.dialect.DB2Dialect;
 import org.hibernate.dialect.H2Dialect;
@@ -141,6 +140,8 @@ class SqlTokenizerTest {
 
     @Test
     void theDialectChoosesTheSyntax() {
+        // A community dialect is recognized by its name. The runs with other versions of Hibernate lack the real one.
+        class SQLiteDialect extends DB2Dialect {}
         assertThat(List.of(
                         new CockroachDialect(),
                         new MariaDBDialect(),
