@@ -81,9 +81,10 @@ class TransactionsIT {
 
         assertThat(findings.kinds()).withFailMessage(findings::shortReport).isEmpty();
         for (Read read : Read.values()) {
+            // Many pages are read while a method that clears them is paused, and must then miss.
             assertThat(findings.hitRatio(read))
                     .as("hit ratio of %s, seed %d", read, SEED)
-                    .isGreaterThan(0.15);
+                    .isGreaterThan(read == Read.PAGE ? 0.05 : 0.15);
         }
     }
 
