@@ -22,9 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class OrdinaryContract {
     /** The database check runs every few seconds, whatever the requests are. */
-    private static final Predicate<String> IS_PERIODIC = Pattern.compile(
-                    "pg_catalog|information_schema|@@server_id|_lock")
-            .asPredicate();
+    private static final Predicate<String> IS_PERIODIC =
+            Pattern.compile("pg_catalog|information_schema|@@server_id|_lock").asPredicate();
 
     /** Set by the subclass before all tests. */
     OrdinaryComparison comparison;
