@@ -38,10 +38,10 @@ public record MicroProfileSettings(String unit, boolean isRequired, Map<String, 
         Map<String, String> values = new TreeMap<>();
         try {
             MicroProfileConfig.rejectUnreadFile(
-                    applicationClassLoader(), PREFIX, Set.of(ENABLED, SettingNames.AUTOMATIC)::contains);
-            MicroProfileConfig.read(applicationClassLoader(), PREFIX, known)
+                    ApplicationLoader.current(), PREFIX, Set.of(ENABLED, SettingNames.AUTOMATIC)::contains);
+            MicroProfileConfig.read(ApplicationLoader.current(), PREFIX, known)
                     .forEach((key, property) -> values.put(key, property.value().strip()));
-            Duration lag = ReplicaLagSetting.read(applicationClassLoader());
+            Duration lag = ReplicaLagSetting.read(ApplicationLoader.current());
             if (lag != null) {
                 values.putIfAbsent(SettingNames.REPLICA_LAG, lag.toMillis() + "ms");
             }
@@ -66,12 +66,6 @@ public record MicroProfileSettings(String unit, boolean isRequired, Map<String, 
             throw new CacheException(PREFIX + ENABLED + " is '" + text + "'; expected true or false");
         }
         return isEnabled;
-    }
-
-    /** Returns the class loader that identifies the current thread's application. */
-    public static ClassLoader applicationClassLoader() {
-        return Objects.requireNonNullElse(
-                Thread.currentThread().getContextClassLoader(), MicroProfileSettings.class.getClassLoader());
     }
 
     /** Returns the error for a unit that cannot use Concord. */

@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.store;
 
+import io.concordcache.hibernate.config.ApplicationLoader;
 import io.concordcache.hibernate.config.LockFailurePolicy;
-import io.concordcache.hibernate.config.MicroProfileSettings;
 import io.concordcache.hibernate.config.RegionConfiguration;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.raft.commit.ReadDeadline;
@@ -152,7 +152,7 @@ public final class StoreConnection implements AutoCloseable {
         }
         try {
             ConcordSettings ofUri = settingsOfUri(settings);
-            SettingsLoader.warnOfUnreadFiles(settings.uri(), MicroProfileSettings.applicationClassLoader(), ofUri);
+            SettingsLoader.warnOfUnreadFiles(settings.uri(), ApplicationLoader.current(), ofUri);
             // Two session factories may use different databases, so they share a store only if they name it.
             Object owner = settings.hasExplicitUri() || !NodeRegistry.canBePrivate(ofUri.node()) ? null : new Object();
             NodeRegistry.Node node = owner == null
@@ -178,7 +178,7 @@ public final class StoreConnection implements AutoCloseable {
 
     private static ConcordSettings settingsOfUri(RegionSettings settings) {
         return SettingsLoader.ofThisProcess()
-                .withMicroProfileConfig(MicroProfileSettings.applicationClassLoader())
+                .withMicroProfileConfig(ApplicationLoader.current())
                 .load(settings.uri(), StoreConnection.class.getClassLoader(), null);
     }
 
