@@ -1,7 +1,6 @@
 package io.concordcache.raft.marshal;
 
 import io.concordcache.raft.marshal.inspect.KotlinObjects;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.ObjectInputFilter;
 import java.io.ObjectInputStream;
@@ -25,6 +24,8 @@ final class GraphReader extends ObjectInputStream {
     /** The magic number and the version, which the constructor reads. */
     private static final int HEADER_BYTES = 4;
 
+    private final GraphInput input;
+    private final HashTableRepair tables = new HashTableRepair();
     private final ClassResolver resolver;
     private final ClassFilter.GraphCheck pass;
     private final long length;
@@ -36,15 +37,17 @@ final class GraphReader extends ObjectInputStream {
 
     private long references;
     private long firstCheckNanos;
+    private boolean isComplete;
 
     GraphReader(
-            ByteArrayInputStream bytes,
+            GraphInput bytes,
             ClassResolver resolver,
             ClassFilter.GraphCheck pass,
             DepthLimit depthLimit,
             UnaryOperator<Object> substitute)
             throws IOException {
         super(bytes);
+        this.input = bytes;
         this.depthLimit = depthLimit;
         this.expansionLimit = new GraphExpansionLimit(depthLimit);
         this.resolver = resolver;
@@ -77,12 +80,28 @@ final class GraphReader extends ObjectInputStream {
             return null; // from readResolve
         }
         expansionLimit.afterReading(object);
+        tables.afterReading(object);
         EclipseLinkColumns.afterReading(object);
         LazyCollections.afterReading(object);
         return KotlinObjects.resolve(substitute.apply(object));
     }
 
+    /** Repairs the sets and maps that were read in a cycle. Must follow the last object of the stream. */
+    void complete() throws IOException, ClassNotFoundException {
+        isComplete = true;
+        tables.run(this, input);
+    }
+
+    /** Repairs the sets and maps whose keys the caller has changed. */
+    void rehash() {
+        tables.rehash();
+    }
+
     private ObjectInputFilter.Status check(ObjectInputFilter.FilterInfo info) {
+        if (isComplete) { // the repair only refers to objects that have passed
+            checkTime();
+            return ObjectInputFilter.Status.ALLOWED;
+        }
         ObjectInputFilter jvmFilter = ObjectInputFilter.Config.getSerialFilter();
         if (jvmFilter != null && jvmFilter.checkInput(info) == ObjectInputFilter.Status.REJECTED) {
             throw new MarshalException("a cache key or value was refused by the serial filter of this JVM"

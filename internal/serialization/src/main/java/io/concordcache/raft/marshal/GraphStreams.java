@@ -1,6 +1,5 @@
 package io.concordcache.raft.marshal;
 
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -21,10 +20,12 @@ record GraphStreams(ClassFilter filter, ClassResolver resolver, DepthLimit depth
         return bytes.toByteArray();
     }
 
-    Object read(ByteArrayInputStream bytes) throws IOException, ClassNotFoundException {
+    Object read(GraphInput bytes) throws IOException, ClassNotFoundException {
         try (GraphReader in =
                 new GraphReader(bytes, resolver, filter.newGraphCheck(), depthLimit, UnaryOperator.identity())) {
-            return in.readObject();
+            Object root = in.readObject();
+            in.complete();
+            return root;
         }
     }
 }

@@ -1,29 +1,23 @@
 package io.concordcache.raft.marshal;
 
 import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Hashtable;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** Reads one value that {@link InheritedStateWriter} has written. */
 final class InheritedStateReader {
     private final GraphStreams streams;
     private final byte[] bytes;
     private final int streamEnd;
-    private final ByteArrayInputStream input;
+    private final GraphInput input;
     private final ClassFilter.GraphCheck pass;
 
     /** The previews of the objects that have not begun, and of those that have begun and not ended. */
@@ -40,15 +34,14 @@ final class InheritedStateReader {
         if (streamEnd < 1 || streamEnd > bytes.length - Integer.BYTES) {
             throw new MarshalException("the bytes are corrupt: the stream ends at " + streamEnd);
         }
-        this.input = new ByteArrayInputStream(bytes, 1, streamEnd - 1);
+        this.input = new GraphInput(bytes, 1, streamEnd - 1);
         this.pass = streams.filter().newGraphCheck();
     }
 
     Object read() throws IOException, ClassNotFoundException {
         int previewBytes = bytes.length - Integer.BYTES - streamEnd;
         if (previewBytes > 0) {
-            Collections.addAll(
-                    upcoming, (Object[][]) streams.read(new ByteArrayInputStream(bytes, streamEnd, previewBytes)));
+            Collections.addAll(upcoming, (Object[][]) streams.read(new GraphInput(bytes, streamEnd, previewBytes)));
         }
         try (GraphReader in =
                 new GraphReader(input, streams.resolver(), pass, streams.depthLimit(), this::afterReading)) {
@@ -57,7 +50,8 @@ final class InheritedStateReader {
                 owners.add(row[0]);
                 restore(row[0], row, 1);
             }
-            tables.stream().filter(table -> !findsItsKeys(table)).forEach(InheritedStateReader::rehash);
+            in.complete();
+            in.rehash();
             return value;
         }
     }
@@ -92,25 +86,6 @@ final class InheritedStateReader {
         }
     }
 
-    private static boolean findsItsKeys(Object table) {
-        Set<?> keys = table instanceof Map<?, ?> map ? map.keySet() : (Set<?>) table;
-        return keys.stream().allMatch(keys::contains);
-    }
-
-    /** In a cycle, an object is hashed before it is complete. */
-    @SuppressWarnings("unchecked") // each gets its own contents again
-    private static void rehash(Object table) {
-        if (table instanceof HashSet<?> set) {
-            List<Object> elements = new ArrayList<>(set);
-            set.clear();
-            ((Set<Object>) set).addAll(elements);
-        } else if (table instanceof Map<?, ?> map && isHashTable(map)) {
-            Map<Object, Object> entries = new LinkedHashMap<>(map);
-            map.clear();
-            ((Map<Object, Object>) map).putAll(entries);
-        }
-    }
-
     /** Returns the objects with inherited fields, in the order of writing. */
     List<Object> owners() {
         return owners;
@@ -118,20 +93,11 @@ final class InheritedStateReader {
 
     /** Returns whether the sets and maps work, and have not merged any of this many {@link #hashedKeys}. */
     boolean hasIntactTables(long keys) {
-        return tables.stream().allMatch(InheritedStateReader::findsItsKeys)
+        return tables.stream().allMatch(HashTableRepair::findsItsKeys)
                 && tables.stream().mapToLong(InheritedStateReader::hashedKeys).sum() >= keys;
     }
 
     static int hashedKeys(Object part) {
-        if (!JdkClassAllowList.isJdk(part.getClass())) {
-            return 0;
-        } else if (part instanceof HashSet<?> set) {
-            return set.size();
-        }
-        return part instanceof Map<?, ?> map && isHashTable(map) ? map.size() : 0;
-    }
-
-    private static boolean isHashTable(Map<?, ?> map) {
-        return map instanceof HashMap || map instanceof ConcurrentHashMap || map instanceof Hashtable;
+        return HashTableRepair.isHashTable(part) ? HashTableRepair.keysOf(part).size() : 0;
     }
 }

@@ -5,7 +5,6 @@ import io.concordcache.raft.marshal.format.StreamMark;
 import io.concordcache.raft.marshal.format.Tag;
 import io.concordcache.raft.marshal.inspect.FieldLayout;
 import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -122,8 +121,8 @@ final class InheritedStateWriter {
         IdentityHashMap<Object, Object> copyOf = new IdentityHashMap<>();
         if (originals.length > 1) {
             try {
-                Object[] copies =
-                        (Object[]) streams.read(new ByteArrayInputStream(streams.write(originals, part -> {})));
+                byte[] written = streams.write(originals, part -> {});
+                Object[] copies = (Object[]) streams.read(new GraphInput(written, 0, written.length));
                 for (int i = 1; i < originals.length; i++) {
                     copyOf.put(originals[i], copies[i]);
                 }

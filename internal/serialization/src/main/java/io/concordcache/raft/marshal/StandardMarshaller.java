@@ -4,7 +4,6 @@ import io.concordcache.raft.marshal.format.CheckedEncoding;
 import io.concordcache.raft.marshal.format.StreamMark;
 import io.concordcache.raft.marshal.format.Tag;
 import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.NotSerializableException;
@@ -502,7 +501,7 @@ public final class StandardMarshaller implements Marshaller {
         try {
             return keepsInheritedFields() && StreamMark.isIn(bytes)
                     ? new InheritedStateReader(streams(), bytes).read()
-                    : readPlain(new ByteArrayInputStream(bytes, from, end - from), pass);
+                    : readPlain(new GraphInput(bytes, from, end - from), pass);
         } catch (IOException | ClassNotFoundException e) {
             for (Throwable cause = e.getCause(); cause != null; cause = cause.getCause()) {
                 if (cause instanceof MarshalException refusal) {
@@ -516,13 +515,13 @@ public final class StandardMarshaller implements Marshaller {
         }
     }
 
-    private Object readPlain(ByteArrayInputStream bytes, ClassFilter.GraphCheck pass)
-            throws IOException, ClassNotFoundException {
+    private Object readPlain(GraphInput bytes, ClassFilter.GraphCheck pass) throws IOException, ClassNotFoundException {
         try (GraphReader in = new GraphReader(bytes, resolver, pass, depthLimit, options.onRead())) {
             Object value = in.readObject();
             if (value == null || in.read() >= 0) {
                 throw new MarshalException("the bytes are corrupt: the stream does not contain exactly one object");
             }
+            in.complete();
             return value;
         }
     }

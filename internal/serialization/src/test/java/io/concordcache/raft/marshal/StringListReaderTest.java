@@ -3,7 +3,6 @@ package io.concordcache.raft.marshal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.ByteArrayInputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -105,7 +104,7 @@ class StringListReaderTest {
     private static Object graph(byte[] bytes) {
         ClassFilter filter = ClassFilter.forTypes();
         try (GraphReader in = new GraphReader(
-                new ByteArrayInputStream(bytes, 1, bytes.length - 1),
+                new GraphInput(bytes, 1, bytes.length - 1),
                 new ClassResolver(StringListReaderTest.class.getClassLoader(), List.of()),
                 filter.newGraphCheck(),
                 DepthLimit.CLASSIC,

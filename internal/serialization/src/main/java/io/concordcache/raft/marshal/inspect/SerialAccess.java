@@ -12,6 +12,17 @@ public final class SerialAccess {
 
     private SerialAccess() {}
 
+    /** Returns the bytes that a field or element with this type code takes in a stream, or 0 if it is not primitive. */
+    public static int widthOf(int code) {
+        return switch (code) {
+            case 'B', 'Z' -> 1;
+            case 'C', 'S' -> 2;
+            case 'I', 'F' -> 4;
+            case 'J', 'D' -> 8;
+            default -> 0;
+        };
+    }
+
     /** Returns a constructor that runs {@code toRun} or, if that is null, the one that deserialization runs. */
     public static Constructor<?> constructor(Class<?> type, @Nullable Constructor<?> toRun)
             throws ReflectiveOperationException {

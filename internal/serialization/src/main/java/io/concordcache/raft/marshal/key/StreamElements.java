@@ -1,5 +1,6 @@
 package io.concordcache.raft.marshal.key;
 
+import io.concordcache.raft.marshal.inspect.SerialAccess;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -86,13 +87,11 @@ final class StreamElements {
 
     /** Returns the size in bytes of a primitive field or element. */
     static int width(int code) {
-        return switch (code) {
-            case 'B', 'Z' -> 1;
-            case 'C', 'S' -> 2;
-            case 'I', 'F' -> 4;
-            case 'J', 'D' -> 8;
-            default -> throw new UnknownFormException();
-        };
+        int width = SerialAccess.widthOf(code);
+        if (width == 0) {
+            throw new UnknownFormException();
+        }
+        return width;
     }
 
     private StreamElements() {}
