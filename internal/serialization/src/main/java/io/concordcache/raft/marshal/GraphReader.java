@@ -25,7 +25,7 @@ final class GraphReader extends ObjectInputStream {
     private static final int HEADER_BYTES = 4;
 
     private final GraphInput input;
-    private final HashTableRepair tables = new HashTableRepair();
+    private final HashTableRepair tables = new HashTableRepair(this::checkTime);
     private final ClassResolver resolver;
     private final ClassFilter.GraphCheck pass;
     private final long length;

@@ -2,8 +2,10 @@ package io.concordcache.raft.marshal;
 
 import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
 import java.io.IOException;
+import java.io.InvalidObjectException;
 import java.io.ObjectInput;
 import java.io.ObjectStreamConstants;
+import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,18 +30,40 @@ import org.jspecify.annotations.Nullable;
 final class HashTableRepair {
     private static final int REFERENCE_BYTES = 1 + Integer.BYTES;
 
+    /** An override may load lazily, or refuse changes. */
+    private static final ClassValue<Boolean> BEHAVES_AS_IN_JDK = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            if (JdkClassAllowList.isJdk(type)) {
+                return true;
+            }
+            Set<String> inherited = Stream.of(type.getSuperclass().getMethods())
+                    .map(Method::getName)
+                    .collect(Collectors.toSet());
+            return get(type.getSuperclass())
+                    && Stream.of(type.getDeclaredMethods()).map(Method::getName).noneMatch(inherited::contains);
+        }
+    };
+
+    private final Runnable checkTime;
+
     /** The tables with keys that may have been incomplete, in the order in which they were read. */
     private final List<Object> tables = new ArrayList<>();
 
     /** Their sizes before the hooks of their owners could change them. */
     private final IdentityHashMap<Object, Integer> sizes = new IdentityHashMap<>(0);
 
+    /** @param checkTime throws once reading has taken too long */
+    HashTableRepair(Runnable checkTime) {
+        this.checkTime = checkTime;
+    }
+
     static boolean isHashTable(Object part) {
         return (part instanceof HashSet
                         || part instanceof HashMap
                         || part instanceof ConcurrentHashMap
                         || part instanceof Hashtable)
-                && JdkClassAllowList.isJdk(part.getClass());
+                && BEHAVES_AS_IN_JDK.get(part.getClass());
     }
 
     static Set<?> keysOf(Object table) {
@@ -69,9 +95,14 @@ final class HashTableRepair {
             return;
         }
         for (StoredTables.Table each : stored) {
-            Object table = resolve(List.of(each.handle()), reader, input).getFirst();
+            Object table;
+            try {
+                table = resolve(List.of(each.handle()), reader, input).getFirst();
+            } catch (InvalidObjectException _) { // it was written unshared, and may not be referred to
+                continue;
+            }
             if (table != null && hasMergedKeys(table, each.members().size())) {
-                refill(table, resolve(each.members(), reader, input));
+                restore(table, resolve(each.members(), reader, input));
             }
         }
         if (!stored.isEmpty()) {
@@ -82,6 +113,17 @@ final class HashTableRepair {
     private boolean hasMergedKeys(Object table, int members) {
         Integer size = sizes.get(table);
         return size != null && size == keysOf(table).size() && size < (table instanceof Map ? members / 2 : members);
+    }
+
+    private static void restore(Object table, List<@Nullable Object> members) {
+        try {
+            refill(table, members);
+        } catch (RuntimeException | StackOverflowError e) {
+            throw new MarshalException(
+                    "a set or map in a cycle cannot be restored, because hashCode or equals of its keys fails; let"
+                            + " them use only an identifier",
+                    e);
+        }
     }
 
     private static List<@Nullable Object> resolve(List<Integer> handles, ObjectInput reader, GraphInput input)
@@ -107,7 +149,10 @@ final class HashTableRepair {
     /** Moves each key to the place of its current hash code. */
     void rehash() {
         try {
-            tables.forEach(HashTableRepair::rehash);
+            for (Object table : tables) {
+                checkTime.run();
+                rehash(table);
+            }
         } catch (StackOverflowError _) {
             // The hash codes follow the cycle. Each further table would take as long to fail.
         }

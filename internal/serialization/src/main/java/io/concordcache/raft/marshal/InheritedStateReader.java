@@ -98,6 +98,8 @@ final class InheritedStateReader {
     }
 
     static int hashedKeys(Object part) {
-        return HashTableRepair.isHashTable(part) ? HashTableRepair.keysOf(part).size() : 0;
+        return JdkClassAllowList.isJdk(part.getClass()) && HashTableRepair.isHashTable(part)
+                ? HashTableRepair.keysOf(part).size()
+                : 0;
     }
 }

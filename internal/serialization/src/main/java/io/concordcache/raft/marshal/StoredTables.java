@@ -14,6 +14,7 @@ import static java.io.ObjectStreamConstants.TC_LONGSTRING;
 import static java.io.ObjectStreamConstants.TC_NULL;
 import static java.io.ObjectStreamConstants.TC_OBJECT;
 import static java.io.ObjectStreamConstants.TC_REFERENCE;
+import static java.io.ObjectStreamConstants.TC_RESET;
 import static java.io.ObjectStreamConstants.TC_STRING;
 import static java.io.ObjectStreamConstants.baseWireHandle;
 
@@ -69,6 +70,9 @@ final class StoredTables {
     static List<Table> ofCyclic(ByteBuffer stream) {
         StoredTables scan = new StoredTables(stream);
         scan.skip(Integer.BYTES);
+        while (stream.get(stream.position()) == TC_RESET) { // the mark of inherited fields
+            scan.skip(1);
+        }
         while (stream.hasRemaining()) {
             var _ = scan.readValue();
         }

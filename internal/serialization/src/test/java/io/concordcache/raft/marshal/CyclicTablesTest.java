@@ -83,6 +83,10 @@ class CyclicTablesTest {
         public void readExternal(ObjectInput in) {}
     }
 
+    static final class Nodes extends HashSet<Node> {}
+
+    static final class Labels extends HashMap<Node, Object> {}
+
     record Tables(String name, Supplier<Set<Node>> set, Supplier<Map<Node, Object>> map) {
         @Override
         public String toString() {
@@ -94,6 +98,7 @@ class CyclicTablesTest {
         return Stream.of(
                 new Tables("plain", HashSet::new, HashMap::new),
                 new Tables("linked", LinkedHashSet::new, LinkedHashMap::new),
+                new Tables("subclasses", Nodes::new, Labels::new),
                 new Tables("concurrent", ConcurrentHashMap::newKeySet, ConcurrentHashMap::new),
                 new Tables(
                         "wrapped",
@@ -166,6 +171,45 @@ class CyclicTablesTest {
     void aMethodsResultIsCacheable() {
         List<Node> all = graph(new Random(3), tables().findFirst().orElseThrow(), Node::new);
         assertThat(new ResultMarshaller(VALUES, VALUES).findLoss(all)).isNull();
+    }
+
+    static class Audited {
+        String author;
+    }
+
+    static final class Document extends Audited implements Serializable {
+        List<Node> nodes;
+    }
+
+    @Test
+    void aValueWithInheritedFieldsIsRestored() {
+        Document document = new Document();
+        document.author = "anna";
+        document.nodes = graph(new Random(6), tables().findFirst().orElseThrow(), Node::new);
+        StandardMarshaller inheriting = VALUES.with(GraphOptions.forValues(1 << 20));
+        Document copy = (Document) inheriting.unmarshal(inheriting.marshal(document));
+        assertThat(copy.author).isEqualTo("anna");
+        assertThat(copy.nodes)
+                .zipSatisfy(
+                        document.nodes,
+                        (read, node) -> assertThat(node.set.equals(read.set)).isTrue());
+    }
+
+    static final class Unshared implements Serializable {
+        private void writeObject(ObjectOutputStream out) throws IOException {
+            out.writeUnshared(new HashMap<>(Map.of("a", "b")));
+        }
+
+        private void readObject(ObjectInputStream in) throws IOException, ClassNotFoundException {
+            var _ = in.readUnshared();
+        }
+    }
+
+    @Test
+    void anUnsharedTableIsLeftAlone() {
+        List<Node> all = graph(new Random(7), tables().findFirst().orElseThrow(), Node::new);
+        all.getFirst().extra = new Unshared();
+        assertRestored(all);
     }
 
     static final class Emptying extends Node {
