@@ -15,7 +15,7 @@ public enum Column {
     CLIENT("Concord client"),
     /** Like {@link #CLIENT}, with {@code await-unlock=true}. */
     AWAITED("Concord client, `await-unlock=true`"),
-    /** Like {@link #CLIENT}, with {@code on-unavailable=outbox} and {@code outbox-lease=true}. */
+    /** Like {@link #CLIENT}, with {@code on-unavailable=outbox} and {@code outbox-lease=all}. */
     LEASED("Concord client, outbox lease"),
     /** Like {@link #CLIENT}, with {@code sql-changes=all}. Runs only on request. */
     WATCHING("Concord client, SQL changes"),

@@ -82,7 +82,7 @@ public final class ShopMain {
         }
         if (column == Column.LEASED) {
             configuration.setProperty("hibernate.cache.concord.on-unavailable", "outbox");
-            configuration.setProperty("hibernate.cache.concord.outbox-lease", "true");
+            configuration.setProperty("hibernate.cache.concord.outbox-lease", "all");
         }
         Stream.of(
                         Category.class,
