@@ -79,7 +79,7 @@
     <!-- Set by .ci/run where the kernel offers huge pages. -->
     <test.jvm.pages/>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2027-01-03T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-10T00:00:00Z</project.build.outputTimestamp>
     <!-- The automatic module name; each published module overrides it. -->
     <module.name>io.concordcache.unpublished</module.name>
     <!-- Extra options for test JVMs; modules override this. -->
