@@ -24,8 +24,7 @@ final class GraphReader extends ObjectInputStream {
     /** The magic number and the version, which the constructor reads. */
     private static final int HEADER_BYTES = 4;
 
-    private final GraphInput input;
-    private final HashTableRepair tables = new HashTableRepair(this::checkTime);
+    private final HashTableRepair tables;
     private final ClassResolver resolver;
     private final ClassFilter.GraphCheck pass;
     private final long length;
@@ -47,7 +46,7 @@ final class GraphReader extends ObjectInputStream {
             UnaryOperator<Object> substitute)
             throws IOException {
         super(bytes);
-        this.input = bytes;
+        this.tables = new HashTableRepair(bytes, this::checkTime);
         this.depthLimit = depthLimit;
         this.expansionLimit = new GraphExpansionLimit(depthLimit);
         this.resolver = resolver;
@@ -75,12 +74,12 @@ final class GraphReader extends ObjectInputStream {
     }
 
     @Override
-    protected @Nullable Object resolveObject(@Nullable Object object) {
-        if (object == null) {
+    protected @Nullable Object resolveObject(@Nullable Object read) {
+        if (read == null) {
             return null; // from readResolve
         }
+        Object object = tables.afterReading(read);
         expansionLimit.afterReading(object);
-        tables.afterReading(object);
         EclipseLinkColumns.afterReading(object);
         LazyCollections.afterReading(object);
         return KotlinObjects.resolve(substitute.apply(object));
@@ -89,7 +88,7 @@ final class GraphReader extends ObjectInputStream {
     /** Repairs the sets and maps that were read in a cycle. Must follow the last object of the stream. */
     void complete() throws IOException, ClassNotFoundException {
         isComplete = true;
-        tables.run(this, input);
+        tables.run(this);
     }
 
     /** Repairs the sets and maps whose keys the caller has changed. */

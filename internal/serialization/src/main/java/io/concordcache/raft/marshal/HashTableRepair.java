@@ -8,6 +8,7 @@ import java.io.ObjectStreamConstants;
 import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Hashtable;
@@ -45,6 +46,11 @@ final class HashTableRepair {
         }
     };
 
+    /** The classes of {@code Set.of} and {@code Map.of} that hash their keys. */
+    private static final Set<Class<?>> IMMUTABLE =
+            Set.of(Set.of(1, 2, 3).getClass(), Map.of(1, 1, 2, 2).getClass());
+
+    private final GraphInput input;
     private final Runnable checkTime;
 
     /** The tables with keys that may have been incomplete, in the order in which they were read. */
@@ -53,8 +59,11 @@ final class HashTableRepair {
     /** Their sizes before the hooks of their owners could change them. */
     private final IdentityHashMap<Object, Integer> sizes = new IdentityHashMap<>(0);
 
+    private StoredTables.@Nullable Scan scan;
+
     /** @param checkTime throws once reading has taken too long */
-    HashTableRepair(Runnable checkTime) {
+    HashTableRepair(GraphInput input, Runnable checkTime) {
+        this.input = input;
         this.checkTime = checkTime;
     }
 
@@ -75,39 +84,52 @@ final class HashTableRepair {
         return keys.stream().allMatch(keys::contains);
     }
 
-    void afterReading(Object part) {
-        if (isHashTable(part) && !keysOf(part).stream().allMatch(key -> key == null || ImmutableTypes.isLeaf(key))) {
-            tables.add(part);
-            sizes.put(part, keysOf(part).size());
+    /** Returns the object to use. An immutable table cannot be refilled, so in a cyclic graph it becomes a view of one that can. */
+    Object afterReading(Object part) {
+        if (isHashTable(part) && hasCompositeKeys(part)) {
+            var _ = watch(part);
+        } else if (IMMUTABLE.contains(part.getClass()) && hasCompositeKeys(part) && scan().mayBeCyclic()) {
+            return part instanceof Map<?, ?> map
+                    ? Collections.unmodifiableMap(watch(new LinkedHashMap<>(map)))
+                    : Collections.unmodifiableSet(watch(new LinkedHashSet<>((Set<?>) part)));
         }
+        return part;
+    }
+
+    private static boolean hasCompositeKeys(Object table) {
+        return !keysOf(table).stream().allMatch(key -> key == null || ImmutableTypes.isLeaf(key));
+    }
+
+    private <T> T watch(T table) {
+        tables.add(table);
+        sizes.put(table, keysOf(table).size());
+        return table;
+    }
+
+    private StoredTables.Scan scan() {
+        if (scan == null) {
+            scan = StoredTables.scan(input.stored());
+        }
+        return scan;
     }
 
     /** Must follow the last object of the stream. */
-    void run(ObjectInput reader, GraphInput input) throws IOException, ClassNotFoundException {
-        if (tables.isEmpty()) {
+    void run(ObjectInput reader) throws IOException, ClassNotFoundException {
+        if (tables.isEmpty() || !scan().mayBeCyclic()) {
             return;
         }
-        List<StoredTables.Table> stored;
-        try {
-            stored = StoredTables.ofCyclic(input.stored());
-        } catch (RuntimeException _) { // without the grammar, only the remaining keys are known
-            rehash();
-            return;
-        }
-        for (StoredTables.Table each : stored) {
+        for (StoredTables.Table each : scan().tables()) {
             Object table;
             try {
-                table = resolve(List.of(each.handle()), reader, input).getFirst();
+                table = resolve(List.of(each.handle()), reader).getFirst();
             } catch (InvalidObjectException _) { // it was written unshared, and may not be referred to
                 continue;
             }
             if (table != null && hasMergedKeys(table, each.members().size())) {
-                restore(table, resolve(each.members(), reader, input));
+                restore(table, resolve(each.members(), reader));
             }
         }
-        if (!stored.isEmpty()) {
-            rehash();
-        }
+        rehash();
     }
 
     private boolean hasMergedKeys(Object table, int members) {
@@ -126,7 +148,7 @@ final class HashTableRepair {
         }
     }
 
-    private static List<@Nullable Object> resolve(List<Integer> handles, ObjectInput reader, GraphInput input)
+    private List<@Nullable Object> resolve(List<Integer> handles, ObjectInput reader)
             throws IOException, ClassNotFoundException {
         ByteBuffer references = ByteBuffer.allocate(REFERENCE_BYTES * handles.size());
         for (int handle : handles) {

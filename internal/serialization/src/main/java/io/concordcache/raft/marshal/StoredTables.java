@@ -44,6 +44,12 @@ final class StoredTables {
     /** @param members the handles of a set's elements, or of a map's alternating keys and values */
     record Table(int handle, List<Integer> members) {}
 
+    /**
+     * @param mayBeCyclic false if no object refers back to one that contains it
+     * @param tables in the order in which they end; none if the stream violates the grammar
+     */
+    record Scan(boolean mayBeCyclic, List<Table> tables) {}
+
     private record Type(
             String name,
             int flags,
@@ -62,21 +68,23 @@ final class StoredTables {
         this.in = in;
     }
 
-    /**
-     * Returns the tables in the order in which they end, or none if no object refers back to one that contains it.
-     *
-     * @throws RuntimeException if a class has omitted its fields, which the specification forbids
-     */
-    static List<Table> ofCyclic(ByteBuffer stream) {
-        StoredTables scan = new StoredTables(stream);
-        scan.skip(Integer.BYTES);
-        while (stream.get(stream.position()) == TC_RESET) { // the mark of inherited fields
-            scan.skip(1);
+    static Scan scan(ByteBuffer stream) {
+        try {
+            return new StoredTables(stream).readStream();
+        } catch (RuntimeException _) { // a class has omitted its fields, which the specification forbids
+            return new Scan(true, List.of());
         }
-        while (stream.hasRemaining()) {
-            var _ = scan.readValue();
+    }
+
+    private Scan readStream() {
+        skip(Integer.BYTES);
+        while (in.get(in.position()) == TC_RESET) { // the mark of inherited fields
+            skip(1);
         }
-        return scan.isCyclic ? scan.tables : List.of();
+        while (in.hasRemaining()) {
+            var _ = readValue();
+        }
+        return new Scan(isCyclic, tables);
     }
 
     private int readValue() {

@@ -1,6 +1,8 @@
 package io.concordcache.raft.marshal;
 
+import static java.util.stream.Collectors.toUnmodifiableMap;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.raft.marshal.result.ResultMarshaller;
 import java.io.Externalizable;
@@ -25,6 +27,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -173,6 +176,92 @@ class CyclicTablesTest {
         assertThat(new ResultMarshaller(VALUES, VALUES).findLoss(all)).isNull();
     }
 
+    /** Its id is set only after its member has been read, and so has the table that refers back to it. */
+    static final class Team implements Serializable {
+        Member aMember;
+        Long id;
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Team that && Objects.equals(id, that.id);
+        }
+
+        @Override
+        public int hashCode() {
+            return Objects.hashCode(id);
+        }
+    }
+
+    static class Member implements Serializable {
+        Object teams;
+    }
+
+    static final class CopyingMember extends Member {
+        private void readObject(ObjectInputStream in) throws IOException, ClassNotFoundException {
+            in.defaultReadObject();
+            teams = new HashSet<>((Set<?>) teams);
+        }
+    }
+
+    static final class GuardedSet extends HashSet<Team> {
+        @Override
+        public void clear() {
+            throw new UnsupportedOperationException();
+        }
+    }
+
+    /** Returns the first of twenty teams, all of which are in the table of its member. */
+    private static Team team(Member member, Function<List<Team>, Object> table) {
+        List<Team> teams = new ArrayList<>();
+        for (long id = 1; id <= 20; id++) {
+            teams.add(new Team());
+            teams.getLast().id = id * 7;
+        }
+        member.teams = table.apply(teams);
+        teams.getFirst().aMember = member;
+        return teams.getFirst();
+    }
+
+    @Test
+    void anImmutableSetFindsItsElements() {
+        Team copy = copy(team(new Member(), Set::copyOf));
+        Set<?> teams = (Set<?>) copy.aMember.teams;
+        assertThat(teams.contains(copy)).isTrue();
+        assertThat(teams).hasSize(20).isUnmodifiable();
+    }
+
+    @Test
+    void anImmutableMapFindsItsKeys() {
+        Team copy =
+                copy(team(new Member(), all -> all.stream().collect(toUnmodifiableMap(each -> each, each -> each.id))));
+        Map<?, ?> teams = (Map<?, ?>) copy.aMember.teams;
+        assertThat(teams.get(copy)).isEqualTo(7L);
+        assertThat(teams).hasSize(20).isUnmodifiable();
+    }
+
+    @Test
+    void anImmutableSetWithoutACycleKeepsItsClass() {
+        Object teams = team(new Member(), all -> Set.copyOf(all.subList(1, 20))).aMember.teams;
+        assertThat(copy(teams)).hasSameClassAs(teams).isEqualTo(teams);
+    }
+
+    @Test
+    void aResultIsNotCachedIfItsOwnCodeMisplacesAKey() {
+        assertThat(new ResultMarshaller(VALUES, VALUES).findLoss(team(new CopyingMember(), HashSet::new)))
+                .contains("would not find");
+    }
+
+    @Test
+    void anEarlierResultWithoutACycleProvesNothing() {
+        ResultMarshaller results = new ResultMarshaller(VALUES, VALUES);
+        for (int skipped = 1; skipped >= 0; skipped--) {
+            GuardedSet set = new GuardedSet();
+            int from = skipped;
+            Team team = team(new Member(), all -> set.addAll(all.subList(from, 20)) ? set : null);
+            assertThat(results.findLoss(team) == null).isEqualTo(skipped == 1);
+        }
+    }
+
     static class Audited {
         String author;
     }
@@ -250,6 +339,38 @@ class CyclicTablesTest {
         value.isSealed = true;
         Unhashable copy = copy(value);
         assertThat(copy.others.iterator().next() == copy).isTrue();
+    }
+
+    /** All instances are equal until their fields are set, and cannot be hashed afterwards. */
+    static final class Fragile implements Serializable {
+        final Set<Fragile> all = new HashSet<>();
+        Fragile next;
+        String state;
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Fragile that && Objects.equals(state, that.state);
+        }
+
+        @Override
+        public int hashCode() {
+            if (state != null && state.startsWith("sealed")) {
+                throw new IllegalStateException("not loaded");
+            }
+            return 0;
+        }
+    }
+
+    @Test
+    void mergedKeysWithoutAHashCodeFailTheRead() {
+        Fragile outer = new Fragile();
+        outer.next = new Fragile();
+        outer.state = "outer";
+        outer.next.all.addAll(List.of(outer, outer.next));
+        outer.state = "sealed";
+        assertThatThrownBy(() -> copy(outer))
+                .isInstanceOf(MarshalException.class)
+                .hasMessageContaining("let them use only an identifier");
     }
 
     /** Violates the specification, which serialization tolerates. */

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -121,6 +122,11 @@ final class ResultComparison extends GraphComparison<String> {
                             == Result.DIFFERENT) {
                 return Result.DIFFERENT;
             }
+            if (hasMisplacedKey(copy)) {
+                finding = "a hit would not find a key of its " + type.getName()
+                        + ", because the key is part of a cycle. Use a HashSet or HashMap, and do not copy it in readObject";
+                return Result.DIFFERENT;
+            }
         }
         if (!hasOwnFields(type)) {
             return equalIf(content != null || isSameJdkValue(part, copy));
@@ -151,6 +157,15 @@ final class ResultComparison extends GraphComparison<String> {
             }
         }
         return Result.EQUAL;
+    }
+
+    private static boolean hasMisplacedKey(Object copy) {
+        try {
+            return (copy instanceof Map<?, ?> map ? map.keySet() : copy) instanceof Set<?> keys
+                    && !keys.stream().allMatch(keys::contains);
+        } catch (RuntimeException | StackOverflowError _) {
+            return false; // the keys have no hash code, so the original cannot find them either
+        }
     }
 
     /** Returns what an object holds other than in accessible fields; null if nothing. */

@@ -89,9 +89,17 @@ public final class ResultMarshaller implements Marshaller, LossDetector, ValueTe
 
     private static boolean isPlain(Class<?> type) {
         return !ExactReading.mayOmitData(type)
+                && !mayLoseKeysInCycle(type)
                 && (type.isEnum()
                         || LibraryClassAllowList.contains(type)
                         || !FieldLayout.of(type).hasHooks());
+    }
+
+    /** The reader repairs only the JDK's hash tables, which Hibernate's collections wrap. */
+    private static boolean mayLoseKeysInCycle(Class<?> type) {
+        return LibraryClassAllowList.contains(type)
+                ? LibraryClassAllowList.mayHaveOwnHashTable(type)
+                : Set.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
     }
 
     private @Nullable String findLoss(ResultComparison comparison, Object value, CheckedEncoding encoding) {
