@@ -1,34 +1,65 @@
 package io.concordcache.spring.cache;
 
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.concordcache.spring.compat.SpringCheck;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
 
-/** When each thread, and any thread, last made one kind of read. Times are by {@link System#nanoTime}. Thread-safe. */
+/** When each HTTP request, and any thread, last made one kind of read. Times are by {@link System#nanoTime}. Thread-safe. */
 final class ReadTimes {
-    @SuppressWarnings("ThreadLocalUsage") // one for each application
-    private final ThreadLocal<@Nullable Long> lastOnThreadNanos = new ThreadLocal<>();
+    /** Stands for all threads that serve no request. */
+    private static final Object NO_REQUEST = new Object();
+
+    private final Map<Object, Long> lastInRequestNanos = Caffeine.newBuilder()
+            .weakKeys()
+            .executor(Runnable::run)
+            .<Object, Long>build()
+            .asMap();
 
     private final AtomicLong lastNanos = new AtomicLong(System.nanoTime());
     private volatile boolean isEmpty = true;
 
     void record() {
         long now = System.nanoTime();
-        lastOnThreadNanos.set(now);
-        lastNanos.updateAndGet(last -> now - last > 0 ? now : last);
+        lastInRequestNanos.merge(currentRequest(), now, ReadTimes::later);
+        lastNanos.accumulateAndGet(now, ReadTimes::later);
         if (isEmpty) {
             isEmpty = false;
         }
     }
 
-    boolean isEmpty() {
-        return isEmpty;
+    private static long later(long one, long other) {
+        return one - other > 0 ? one : other;
     }
 
-    boolean hasOnThreadSince(long nanos) {
-        return !isEmpty && lastOnThreadNanos.get() instanceof Long last && last - nanos >= 0;
+    /** Returns whether a thread has read that may have worked for the calling one. Only a thread that serves another request cannot have. */
+    boolean hasForCallerSince(long nanos) {
+        return hasSince(nanos) && (hasSince(currentRequest(), nanos) || hasSince(NO_REQUEST, nanos));
+    }
+
+    private boolean hasSince(Object request, long nanos) {
+        return lastInRequestNanos.get(request) instanceof Long last && last - nanos >= 0;
     }
 
     boolean hasSince(long nanos) {
         return !isEmpty && lastNanos.get() - nanos >= 0;
+    }
+
+    private static Object currentRequest() {
+        return Objects.requireNonNullElse(SpringCheck.HAS_WEB ? WebSupport.request() : null, NO_REQUEST);
+    }
+
+    /** Loaded only with Spring Web. */
+    private static final class WebSupport {
+        /** A task decorator may give a worker a copy of the attributes, so they do not identify the request. */
+        static @Nullable Object request() {
+            return RequestContextHolder.getRequestAttributes() instanceof ServletRequestAttributes attributes
+                    ? attributes.getRequest()
+                    : null;
+        }
     }
 }

@@ -50,9 +50,6 @@ final class ReplicaReads {
     /** Those from a replica that may have been further behind than the declared lag. */
     private final ReadTimes readsBeyondLag = new ReadTimes();
 
-    /** Those from the primary. Recorded only after the first read from a replica. */
-    private final ReadTimes primaryReads = new ReadTimes();
-
     /** No transaction is inspected in an application without a Spring cache manager of Concord's. */
     private volatile boolean hasLoads;
 
@@ -153,34 +150,25 @@ final class ReplicaReads {
         }
         if (route != Route.PRIMARY) {
             replicaReads.record();
-        } else if (!replicaReads.isEmpty()) {
-            primaryReads.record();
         }
     }
 
-    /**
-     * Like {@link #watchThread}, but a method that was not seen to read may have left that to another thread. Spring binds the connections of all data
-     * sources to a transaction, but outside one they cannot be seen.
-     */
+    /** Like {@link #watchThread}, for a load. Spring binds the connections of all data sources to a transaction, but outside one they cannot be seen. */
     Supplier<Duration> watchLoad(long beganNanos) {
-        boolean mayBeUnseen =
-                sources.hasUnroutedReplica() && !TransactionSynchronizationManager.isSynchronizationActive();
-        Supplier<Duration> onThread = watchThread(beganNanos);
-        return () -> {
-            Duration seen = onThread.get();
-            if (seen.isZero() && !primaryReads.hasOnThreadSince(beganNanos)) {
-                seen = lagIf(reads -> reads.hasSince(beganNanos));
-            }
-            return seen.isZero() && mayBeUnseen ? lag : seen;
-        };
+        return orUnseen(watchThread(beganNanos), !TransactionSynchronizationManager.isSynchronizationActive());
     }
 
     Supplier<Duration> watchAsynchronousLoad(long beganNanos) {
-        Supplier<Duration> anywhere = watchAllThreads(beganNanos);
-        return sources.hasUnroutedReplica() ? () -> Collections.max(List.of(lag, anywhere.get())) : anywhere;
+        return orUnseen(watchAllThreads(beganNanos), true);
     }
 
-    /** The {@link SourceLag} of a method that computes its result on the calling thread. */
+    private Supplier<Duration> orUnseen(Supplier<Duration> seen, boolean mayLackTransaction) {
+        return mayLackTransaction && sources.hasUnroutedReplica()
+                ? () -> Collections.max(List.of(lag, seen.get()))
+                : seen;
+    }
+
+    /** The {@link SourceLag} of a synchronous method, which may leave some of its reads to other threads. */
     Supplier<Duration> watchThread(long beganNanos) {
         Thread caller = Thread.currentThread();
         Supplier<Duration> elsewhere = watchAllThreads(beganNanos);
@@ -189,7 +177,7 @@ final class ReplicaReads {
                 return elsewhere.get();
             }
             inspect();
-            return lagIf(reads -> reads.hasOnThreadSince(beganNanos));
+            return lagIf(reads -> reads.hasForCallerSince(beganNanos));
         };
     }
 

@@ -23,6 +23,10 @@ public final class SpringCheck {
     /** Whether Hibernate is present too. */
     public static final boolean HAS_HIBERNATE = HAS_JPA && isPresent("org.hibernate.Session");
 
+    /** Whether Spring Web and the servlet API are present. */
+    public static final boolean HAS_WEB = isPresent("org.springframework.web.context.request.RequestContextHolder")
+            && isPresent("jakarta.servlet.http.HttpServletRequest");
+
     interface Assumption {
         boolean holds() throws Throwable;
     }

@@ -20,6 +20,7 @@ import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +52,11 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.web.context.request.RequestAttributes;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
 
 /** Reads a row from a paused streaming replica after its update. With a lag of zero, the canaries must find stale entries. */
 @Tag("system")
@@ -249,29 +254,63 @@ class ReplicaTest {
                 });
     }
 
-    @Test
-    void aSynchronousMethodMayReadOnAnotherThread() {
+    /** @param request null for a thread outside all requests */
+    private static int inRequest(RequestAttributes request, Supplier<Integer> work) {
+        RequestContextHolder.setRequestAttributes(request);
+        try {
+            return work.get();
+        } finally {
+            RequestContextHolder.resetRequestAttributes();
+        }
+    }
+
+    private static int readElsewhere(Bank bank, RequestAttributes request, long id) {
+        return CompletableFuture.supplyAsync(
+                        () -> inRequest(request, () -> bank.read(() -> bank.select(id))),
+                        task -> new Thread(task).start())
+                .join();
+    }
+
+    /** The other thread is in no request, or has a copy of the caller's context, as a task decorator makes it. */
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "true, true"})
+    void aSynchronousMethodMayReadOnAnotherThread(boolean isInRequest, boolean passesItOn) {
+        MockHttpServletRequest request = new MockHttpServletRequest();
+        RequestAttributes own = isInRequest ? new ServletRequestAttributes(request) : null;
+        RequestAttributes passed = passesItOn ? new ServletRequestAttributes(request) : null;
         Bank.withJdbc(Routing.READ_ONLY_DATA_SOURCE.of(primaryPool, replicaPool))
                 .run(context -> {
                     Bank bank = new Bank(context);
-                    LongFunction<Integer> elsewhere = id -> CompletableFuture.supplyAsync(
-                                    () -> bank.read(() -> bank.select(id)), task -> new Thread(task).start())
-                            .join();
-                    assertNoneIsCached(
-                            bank,
-                            Map.of(
-                                    "plain", id -> bank.balances.get(id, () -> elsewhere.apply(id)),
-                                    "sync", id -> bank.balances.getOnce(id, () -> elsewhere.apply(id))));
-                    LongFunction<Integer> besideAnotherRequest = id -> {
-                        var _ = elsewhere.apply(200);
+                    LongFunction<Integer> elsewhere = id -> readElsewhere(bank, passed, id);
+                    LongFunction<Integer> both = id -> Math.max(elsewhere.apply(id), bank.write(() -> bank.select(id)));
+                    Map<String, LongFunction<Integer>> methods = new HashMap<>(Map.of(
+                            "plain", id -> bank.balances.get(id, () -> elsewhere.apply(id)),
+                            "sync", id -> bank.balances.getOnce(id, () -> elsewhere.apply(id)),
+                            "on both threads", id -> bank.balances.get(id, () -> both.apply(id)),
+                            "put", id -> bank.balances.put(id, () -> both.apply(id))));
+                    methods.replaceAll((_, method) -> id -> inRequest(own, () -> method.apply(id)));
+                    assertNoneIsCached(bank, methods);
+                });
+    }
+
+    @Test
+    void theReadsOfAnotherRequestCostNoHit() {
+        RequestAttributes own = new ServletRequestAttributes(new MockHttpServletRequest());
+        RequestAttributes other = new ServletRequestAttributes(new MockHttpServletRequest());
+        Bank.withJdbc(Routing.READ_ONLY_DATA_SOURCE.of(primaryPool, replicaPool))
+                .run(context -> {
+                    Bank bank = new Bank(context);
+                    LongFunction<Integer> primary = id -> {
+                        var _ = readElsewhere(bank, other, 200);
                         return bank.write(() -> bank.select(id));
                     };
-                    assertAllAreCached(
-                            bank,
-                            Map.of(
-                                    "primary", id -> bank.balances.get(id, () -> besideAnotherRequest.apply(id)),
-                                    "no database", id -> bank.balances.get(id, () -> 70)),
-                            70);
+                    Supplier<Integer> noDatabase = () -> Math.min(70, readElsewhere(bank, other, 200));
+                    Map<String, LongFunction<Integer>> methods = new HashMap<>(Map.of(
+                            "primary", id -> bank.balances.get(id, () -> primary.apply(id)),
+                            "put", id -> bank.balances.put(id, () -> primary.apply(id)),
+                            "no database", id -> bank.balances.get(id, noDatabase)));
+                    methods.replaceAll((_, method) -> id -> inRequest(own, () -> method.apply(id)));
+                    assertAllAreCached(bank, methods, 70);
                 });
     }
 
