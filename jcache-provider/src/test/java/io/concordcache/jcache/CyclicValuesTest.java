@@ -2,6 +2,7 @@ package io.concordcache.jcache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.ImmutableSet;
 import io.concordcache.raft.marshal.ClassFilter;
 import io.concordcache.raft.marshal.FilterMode;
@@ -15,12 +16,14 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import javax.cache.Cache;
 import javax.cache.configuration.MutableConfiguration;
+import org.eclipse.collections.api.factory.Bags;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The sets in a cyclic value find their elements after each kind of read. */
 @Tag("slow")
@@ -28,7 +31,7 @@ class CyclicValuesTest extends RolesFixture {
     /** Serialization reads the fields in alphabetical order, so the id is missing when the friends are hashed. */
     static final class Person implements Serializable {
         Person companion;
-        Set<Person> friends;
+        Object friends;
         Long id;
 
         @Override
@@ -43,7 +46,7 @@ class CyclicValuesTest extends RolesFixture {
     }
 
     /** Returns the first of twenty persons, with a companion whose friends are chosen from them. */
-    private static Person person(Function<List<Person>, Set<Person>> friends) {
+    private static Person person(Function<List<Person>, Object> friends) {
         List<Person> all = LongStream.rangeClosed(1, 20)
                 .mapToObj(id -> {
                     Person each = new Person();
@@ -66,20 +69,34 @@ class CyclicValuesTest extends RolesFixture {
         for (Person value : List.of(person(HashSet::new), person(Set::copyOf))) {
             cache.put("k", value);
             for (int read = 0; read < 5; read++) { // later reads copy a decoded value
-                Set<Person> friends = cache.get("k").companion.friends;
-                assertThat(friends.containsAll(value.companion.friends)).isTrue();
+                Set<?> friends = (Set<?>) cache.get("k").companion.friends;
+                assertThat(friends.containsAll((Set<?>) value.companion.friends))
+                        .isTrue();
                 assertThat(friends).hasSize(20);
             }
         }
     }
 
-    @Test
-    void aResultWithASetOfALibraryIsCachedOnlyIfItsCopyWorks() {
+    static Stream<Function<List<Person>, Object>> tablesOfLibraries() {
+        return Stream.of(
+                ImmutableSet::copyOf,
+                HashMultiset::create,
+                Bags.mutable::withAll,
+                io.vavr.collection.HashSet::ofAll,
+                all -> io.vavr.collection.List.ofAll(all).toMap(each -> each, each -> each.id));
+    }
+
+    @ParameterizedTest
+    @MethodSource("tablesOfLibraries")
+    void aResultIsCachedOnlyIfItsCopyWorks(Function<List<Person>, Object> table) {
         StandardMarshaller values = new StandardMarshaller(
                 ClassFilter.of(FilterMode.OFF, List.of()), getClass().getClassLoader());
         ResultMarshaller results = new ResultMarshaller(values, values);
-        assertThat(results.findLoss(person(all -> ImmutableSet.copyOf(all.subList(1, 20)))))
+        assertThat(results.findLoss(person(all -> table.apply(all.subList(1, 20)))))
                 .isNull();
-        assertThat(results.findLoss(person(ImmutableSet::copyOf))).contains("would not find a key");
+        Person cyclic = person(table);
+        Object copy = ((Person) values.unmarshal(values.marshal(cyclic))).companion.friends;
+        Object original = cyclic.companion.friends;
+        assertThat(results.findLoss(cyclic) == null).isEqualTo(original.equals(copy) && copy.equals(original));
     }
 }

@@ -126,6 +126,10 @@ final class GraphProfile {
         return isComplete && !hasCycle && !mayFailOnRead;
     }
 
+    boolean mayBeCyclic() {
+        return hasCycle || !isComplete;
+    }
+
     /** Returns the application's classes in the value. */
     Set<Class<?>> classes() {
         return classes;

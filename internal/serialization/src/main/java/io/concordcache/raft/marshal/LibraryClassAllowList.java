@@ -52,12 +52,6 @@ public final class LibraryClassAllowList {
             + "|Ordering|NaturalOrdering|ReverseNaturalOrdering|ReverseOrdering|NullsFirstOrdering|NullsLastOrdering)"
             + "(\\$\\w+)?)");
 
-    private static final ClassPatterns WITH_OWN_HASH_TABLES = new ClassPatterns(List.of(
-            "com.google.common.collect.*",
-            "io.vavr.collection.*",
-            "kotlin.collections.builders.*",
-            "org.eclipse.collections.**"));
-
     /** The base classes of generated protobuf messages, whose names appear in the serialized form. */
     private static final Set<String> MESSAGES = Set.of(
             "com.google.protobuf.GeneratedMessage",
@@ -105,11 +99,6 @@ public final class LibraryClassAllowList {
 
     public static boolean contains(Class<?> type) {
         return PATTERNS.matches(type) || NAMES.matcher(type.getName()).matches() || extendsAny(type, MESSAGES);
-    }
-
-    /** Returns whether the class belongs to a library of collections that do not keep their keys in the JDK's tables. */
-    public static boolean mayHaveOwnHashTable(Class<?> type) {
-        return WITH_OWN_HASH_TABLES.matches(type);
     }
 
     /** Returns whether the class is an immutable collection or map despite its non-final fields. */

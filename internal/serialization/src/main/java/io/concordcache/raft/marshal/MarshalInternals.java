@@ -68,6 +68,11 @@ public final class MarshalInternals {
         return bytes.length > 0 && bytes[0] == Tag.JSON;
     }
 
+    /** Returns false if no object in the value's serialized graph refers back to itself. */
+    public static boolean mayBeCyclic(Object value) {
+        return GraphProfile.of(value).mayBeCyclic();
+    }
+
     /** See {@link StateComparison#isExactCopy}. */
     public static boolean isExactCopy(Object original, Object copy) {
         return StateComparison.isExactCopy(original, copy);

@@ -21,7 +21,6 @@ import static java.io.ObjectStreamConstants.baseWireHandle;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,13 +58,17 @@ final class StoredTables {
 
     private final ByteBuffer in;
     private final Map<Integer, Type> types = new HashMap<>();
-    private final BitSet incomplete = new BitSet();
+
+    /** By handle, each of which takes at least a byte of the stream. Clearing a BitSet's highest bit would take linear time. */
+    private final boolean[] incomplete;
+
     private final List<Table> tables = new ArrayList<>();
     private int handles;
     private boolean isCyclic;
 
     private StoredTables(ByteBuffer in) {
         this.in = in;
+        this.incomplete = new boolean[in.remaining()];
     }
 
     static Scan scan(ByteBuffer stream) {
@@ -92,7 +95,7 @@ final class StoredTables {
             case TC_NULL -> NULL;
             case TC_REFERENCE -> {
                 int handle = in.getInt() - baseWireHandle;
-                isCyclic |= incomplete.get(Objects.checkIndex(handle, handles));
+                isCyclic |= incomplete[Objects.checkIndex(handle, handles)];
                 yield handle;
             }
             case TC_STRING -> skipText(in.getChar());
@@ -116,9 +119,9 @@ final class StoredTables {
     private int readComposite(Content content) {
         Type type = Objects.requireNonNull(types.get(readValue()));
         int handle = handles++;
-        incomplete.set(handle);
+        incomplete[handle] = true;
         content.read(type, handle);
-        incomplete.clear(handle);
+        incomplete[handle] = false;
         return handle;
     }
 

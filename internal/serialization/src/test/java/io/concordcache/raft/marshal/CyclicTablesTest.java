@@ -204,6 +204,10 @@ class CyclicTablesTest {
     }
 
     static final class GuardedSet extends HashSet<Team> {
+        GuardedSet(List<Team> teams) {
+            super(teams);
+        }
+
         @Override
         public void clear() {
             throw new UnsupportedOperationException();
@@ -251,14 +255,20 @@ class CyclicTablesTest {
                 .contains("would not find");
     }
 
+    record Roster(Set<Team> teams) implements Serializable {
+        Roster {
+            teams = Set.copyOf(teams);
+        }
+    }
+
     @Test
     void anEarlierResultWithoutACycleProvesNothing() {
-        ResultMarshaller results = new ResultMarshaller(VALUES, VALUES);
-        for (int skipped = 1; skipped >= 0; skipped--) {
-            GuardedSet set = new GuardedSet();
-            int from = skipped;
-            Team team = team(new Member(), all -> set.addAll(all.subList(from, 20)) ? set : null);
-            assertThat(results.findLoss(team) == null).isEqualTo(skipped == 1);
+        for (Function<List<Team>, Object> table :
+                List.<Function<List<Team>, Object>>of(GuardedSet::new, all -> new Roster(Set.copyOf(all)))) {
+            ResultMarshaller results = new ResultMarshaller(VALUES, VALUES);
+            assertThat(results.findLoss(team(new Member(), all -> table.apply(all.subList(1, 20)))))
+                    .isNull();
+            assertThat(results.findLoss(team(new Member(), table))).contains("would not find");
         }
     }
 

@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -116,15 +115,17 @@ final class ResultComparison extends GraphComparison<String> {
         List<@Nullable Object> content = contentOf(part);
         if (content != null) {
             List<@Nullable Object> copies = contentOf(copy);
-            boolean isUnordered = part instanceof Map || (part instanceof Collection && !(part instanceof List));
+            boolean isUnordered = part instanceof Map
+                    || (part instanceof Collection && !(part instanceof List))
+                    || KeyLookups.isTableOfVavr(part);
             if (copies == null
                     || (isUnordered ? compareUnordered(content, copies) : compareInOrder(content, copies))
                             == Result.DIFFERENT) {
                 return Result.DIFFERENT;
             }
-            if (hasMisplacedKey(copy)) {
+            if (KeyLookups.hasMisplacedKey(copy)) {
                 finding = "a hit would not find a key of its " + type.getName()
-                        + ", because the key is part of a cycle. Use a HashSet or HashMap, and do not copy it in readObject";
+                        + ", because the key is part of a cycle. Use a HashSet or HashMap, and do not copy it in readObject or in a record's constructor";
                 return Result.DIFFERENT;
             }
         }
@@ -159,21 +160,18 @@ final class ResultComparison extends GraphComparison<String> {
         return Result.EQUAL;
     }
 
-    private static boolean hasMisplacedKey(Object copy) {
-        try {
-            return (copy instanceof Map<?, ?> map ? map.keySet() : copy) instanceof Set<?> keys
-                    && !keys.stream().allMatch(keys::contains);
-        } catch (RuntimeException | StackOverflowError _) {
-            return false; // the keys have no hash code, so the original cannot find them either
-        }
-    }
-
     /** Returns what an object holds other than in accessible fields; null if nothing. */
     private static @Nullable List<@Nullable Object> contentOf(Object part) {
         return switch (part) {
             case Throwable failure -> Arrays.asList(failure.getCause(), failure.getSuppressed());
             case AtomicReference<?> reference -> Collections.singletonList(reference.get());
             case EventObject event -> Collections.singletonList(event.getSource());
+            case Iterable<?> table
+            when KeyLookups.isTableOfVavr(table) -> {
+                List<@Nullable Object> elements = new ArrayList<>();
+                table.forEach(elements::add);
+                yield elements;
+            }
             default -> elements(part);
         };
     }

@@ -65,7 +65,7 @@ public final class ResultMarshaller implements Marshaller, LossDetector, ValueTe
         List<Object> parts = checked.parts();
         Set<Class<?>> classes = parts == null ? null : classesOf(parts);
         byte[] header = classes == null ? null : faithful.get(classes);
-        if (header == null) {
+        if (header == null || MarshalInternals.mayBeCyclic(value)) { // in a cycle, the same classes can lose keys
             ResultComparison comparison = new ResultComparison();
             String loss = findLoss(comparison, value, checked);
             if (loss != null) {
@@ -89,17 +89,9 @@ public final class ResultMarshaller implements Marshaller, LossDetector, ValueTe
 
     private static boolean isPlain(Class<?> type) {
         return !ExactReading.mayOmitData(type)
-                && !mayLoseKeysInCycle(type)
                 && (type.isEnum()
                         || LibraryClassAllowList.contains(type)
                         || !FieldLayout.of(type).hasHooks());
-    }
-
-    /** The reader repairs only the JDK's hash tables, which Hibernate's collections wrap. */
-    private static boolean mayLoseKeysInCycle(Class<?> type) {
-        return LibraryClassAllowList.contains(type)
-                ? LibraryClassAllowList.mayHaveOwnHashTable(type)
-                : Set.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
     }
 
     private @Nullable String findLoss(ResultComparison comparison, Object value, CheckedEncoding encoding) {
