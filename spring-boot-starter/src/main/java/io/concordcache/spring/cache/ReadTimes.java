@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.springframework.web.context.request.RequestAttributes;
 import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
 
@@ -25,7 +26,8 @@ final class ReadTimes {
 
     void record() {
         long now = System.nanoTime();
-        lastInRequestNanos.merge(currentRequest(), now, ReadTimes::later);
+        Object request = SpringCheck.HAS_WEB && WebSupport.isRequestActive() ? currentRequest() : NO_REQUEST;
+        lastInRequestNanos.merge(request, now, ReadTimes::later);
         lastNanos.accumulateAndGet(now, ReadTimes::later);
         if (isEmpty) {
             isEmpty = false;
@@ -60,6 +62,19 @@ final class ReadTimes {
             return RequestContextHolder.getRequestAttributes() instanceof ServletRequestAttributes attributes
                     ? attributes.getRequest()
                     : null;
+        }
+
+        /** A pooled thread may still have the attributes of the request that has created it. */
+        static boolean isRequestActive() {
+            try {
+                if (RequestContextHolder.getRequestAttributes() instanceof ServletRequestAttributes attributes) {
+                    var _ = attributes.getAttribute(ReadTimes.class.getName(), RequestAttributes.SCOPE_REQUEST);
+                    return true;
+                }
+                return false;
+            } catch (IllegalStateException _) { // the request has ended
+                return false;
+            }
         }
     }
 }

@@ -32,6 +32,7 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
@@ -42,8 +43,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.jdbc.PgConnection;
 import org.postgresql.jdbc.PgDatabaseMetaData;
@@ -271,13 +274,22 @@ class ReplicaTest {
                 .join();
     }
 
-    /** The other thread is in no request, or has a copy of the caller's context, as a task decorator makes it. */
-    @ParameterizedTest
-    @CsvSource({"false, false", "true, false", "true, true"})
-    void aSynchronousMethodMayReadOnAnotherThread(boolean isInRequest, boolean passesItOn) {
+    /** The request contexts of a caller and its worker. A task decorator copies the caller's, and a pooled thread may have inherited an old one. */
+    static Stream<Arguments> contexts() {
         MockHttpServletRequest request = new MockHttpServletRequest();
-        RequestAttributes own = isInRequest ? new ServletRequestAttributes(request) : null;
-        RequestAttributes passed = passesItOn ? new ServletRequestAttributes(request) : null;
+        ServletRequestAttributes own = new ServletRequestAttributes(request);
+        ServletRequestAttributes old = new ServletRequestAttributes(new MockHttpServletRequest());
+        old.requestCompleted();
+        return Stream.of(
+                Arguments.of(null, null),
+                Arguments.of(own, null),
+                Arguments.of(own, new ServletRequestAttributes(request)),
+                Arguments.of(own, old));
+    }
+
+    @ParameterizedTest
+    @MethodSource("contexts")
+    void aSynchronousMethodMayReadOnAnotherThread(RequestAttributes own, RequestAttributes passed) {
         Bank.withJdbc(Routing.READ_ONLY_DATA_SOURCE.of(primaryPool, replicaPool))
                 .run(context -> {
                     Bank bank = new Bank(context);
