@@ -57,7 +57,7 @@ final class MemberMain {
     static final String TLS_DIRECTORY = "member.tls-directory";
 
     /** 20,000 such keys just fit into one log entry. A larger command would invalidate the cache instead of its keys. */
-    private static final int BULK_KEY_BYTES = 80;
+    private static final int BULK_KEY_BYTES = 800;
 
     private static final int KEYS_PER_READ = 1000;
 

@@ -25,7 +25,8 @@ class SlowClientIT extends FaultsFixture {
 
     private static final int BUFFER_BYTES = 128 << 10;
     private static final int VALUE_BYTES = 2 << 20;
-    private static final int KEYS = 20_000;
+    private static final int KEYS = 2_000;
+    private static final int ATTEMPTS = 6;
 
     /** Long enough that a paused client still holds its lease when the removal arrives, and half the time until its connection closes. */
     private static final Duration LEASE = Duration.ofSeconds(2);
@@ -91,14 +92,8 @@ class SlowClientIT extends FaultsFixture {
 
     /** Returns how long the other writes took. */
     private Duration removeKeysOfPausedClient(String member) {
-        assertThat(cluster.retry(WRITER, "put-bulk " + KEYS)).isEqualTo("ok");
         Child client = startClientOf(member);
-        patiently()
-                .untilAsserted(
-                        () -> assertThat(client.ask("read-bulk " + KEYS)).isEqualTo("found=" + KEYS + " hits=" + KEYS));
-
-        client.pause();
-        CompletableFuture<String> removal = cluster.node(WRITER).begin("remove-bulk " + KEYS);
+        CompletableFuture<String> removal = stallByRemoval(client, member);
 
         Duration delay = assertOthersWriteWhileStalled(member);
         assertThat(removal.join()).matches("ok|unknown .*"); // the lease may outlast the operation timeout
@@ -106,6 +101,26 @@ class SlowClientIT extends FaultsFixture {
         assertThat(cluster.retry(PAUSED, "read-bulk " + KEYS)).startsWith("found=0 ");
         cluster.awaitHit(PAUSED, "other", WRITER);
         return delay;
+    }
+
+    /** On a busy host, the removal can arrive after the client's lease has ended. Then nothing is sent to the client, and the attempt is repeated. */
+    private CompletableFuture<String> stallByRemoval(Child client, String member) {
+        for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
+            assertThat(cluster.retry(WRITER, "put-bulk " + KEYS)).isEqualTo("ok");
+            patiently()
+                    .untilAsserted(() ->
+                            assertThat(client.ask("read-bulk " + KEYS)).isEqualTo("found=" + KEYS + " hits=" + KEYS));
+            client.pause();
+            CompletableFuture<String> removal = cluster.node(WRITER).begin("remove-bulk " + KEYS);
+            patiently()
+                    .until(() -> removal.isDone() || !stalledConnections(member).isEmpty());
+            if (!stalledConnections(member).isEmpty()) {
+                return removal;
+            }
+            System.out.println("attempt " + attempt + " did not stall the connection: " + removal.join());
+            client.signal("CONT");
+        }
+        throw new AssertionError("no removal reached the paused client within its lease");
     }
 
     /** Writes through each member and another client, and returns how long that took. */
