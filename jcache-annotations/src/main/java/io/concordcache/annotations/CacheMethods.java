@@ -51,10 +51,11 @@ public final class CacheMethods implements AutoCloseable {
         return counters == null ? Map.of() : counters.byMethod();
     }
 
-    /** Unregisters the statistics MXBeans and stops the thread that polls futures. Does not close cache managers. */
+    /** Unregisters the statistics MXBeans and stops the threads that poll futures and replicas. Does not close cache managers. */
     @Override
     public void close() {
         shared.completions().close();
+        shared.transactions().replicaLag.close();
         if (counters != null) {
             counters.close();
         }

@@ -4,7 +4,6 @@ import io.concordcache.spi.ReadMark;
 import io.concordcache.transactions.AnnotatedCall;
 import io.concordcache.transactions.CacheTransaction;
 import io.concordcache.transactions.PersistenceContexts;
-import io.concordcache.transactions.SourceLag;
 import io.concordcache.transactions.TransactionCoordinator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Binds a {@link CacheTransaction} to each open transaction. Thread-safe. */
 final class TransactionScopes {
     final TransactionCoordinator coordinator;
-    final SourceLag replicaLag;
+    final ReplicaLag replicaLag;
 
     private final Components components;
     private final Map<Object, CacheTransaction> open = new ConcurrentHashMap<>();

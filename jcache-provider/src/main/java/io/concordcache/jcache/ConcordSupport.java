@@ -3,6 +3,7 @@ package io.concordcache.jcache;
 import io.concordcache.raft.config.ReplicaLagSetting;
 import io.concordcache.raft.jdbc.CommitFailures;
 import io.concordcache.raft.jdbc.NarayanaCommits;
+import io.concordcache.raft.jdbc.ReplicaFinder;
 import io.concordcache.raft.jdbc.SilentRollbacks;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.MarshalInternals;
@@ -14,7 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
 import org.jspecify.annotations.Nullable;
@@ -35,14 +35,29 @@ public final class ConcordSupport implements ProviderSupport {
 
     /** The property declares that there is a replica, which Concord may be unable to find. */
     @Override
-    public Function<List<?>, Duration> replicaLag() {
+    public Replicas replicas() {
         Duration declared = ReplicaLagSetting.read(Objects.requireNonNullElse(
                 Thread.currentThread().getContextClassLoader(), ConcordSupport.class.getClassLoader()));
-        if (declared != null || !hasJdbc()) {
-            return _ -> declared == null ? Duration.ZERO : declared;
+        if (Duration.ZERO.equals(declared) || !hasJdbc()) {
+            return (_, _) -> Objects.requireNonNullElse(declared, Duration.ZERO);
         }
-        ReplicaFinder finder = new ReplicaFinder();
-        return sources -> finder.mayHaveReplica(sources) ? ReplicaLagSetting.DEFAULT : Duration.ZERO;
+        Duration lag = Objects.requireNonNullElse(declared, ReplicaLagSetting.DEFAULT);
+        return new FoundReplicas(new ReplicaFinder(lag), lag, declared != null);
+    }
+
+    private record FoundReplicas(ReplicaFinder finder, Duration lag, boolean isDeclared) implements Replicas {
+        @Override
+        public @Nullable Duration lagOf(List<?> dataSources, long beganNanos) {
+            if (!finder.mayHaveReplica(dataSources) && !isDeclared) {
+                return Duration.ZERO;
+            }
+            return finder.mayBeBeyondLag(dataSources, beganNanos) ? null : lag;
+        }
+
+        @Override
+        public void close() {
+            finder.close();
+        }
     }
 
     /** Applies to the calling thread's next calls of this instance. */

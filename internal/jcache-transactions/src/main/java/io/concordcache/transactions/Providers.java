@@ -3,10 +3,8 @@ package io.concordcache.transactions;
 import io.concordcache.spi.CacheAccess;
 import io.concordcache.spi.ProviderSupport;
 import java.time.Duration;
-import java.util.List;
 import java.util.ServiceLoader;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import javax.cache.Cache;
 import org.jspecify.annotations.Nullable;
 
@@ -20,9 +18,9 @@ public final class Providers {
 
     private Providers() {}
 
-    /** See {@link ProviderSupport#replicaLag}. No other provider can guard a load. */
-    public static Function<List<?>, Duration> replicaLag() {
-        return CONCORD == null ? _ -> Duration.ZERO : CONCORD.replicaLag();
+    /** See {@link ProviderSupport#replicas}. No other provider can guard a load. */
+    public static ProviderSupport.Replicas replicas() {
+        return CONCORD == null ? (_, _) -> Duration.ZERO : CONCORD.replicas();
     }
 
     /** See {@link ProviderSupport#hasUnansweredCommit}. No other provider can keep a key locked. */

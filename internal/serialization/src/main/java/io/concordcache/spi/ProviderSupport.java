@@ -3,7 +3,6 @@ package io.concordcache.spi;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
 import org.jspecify.annotations.Nullable;
@@ -18,12 +17,22 @@ public interface ProviderSupport {
     @Nullable
     Object mark(CacheManager manager);
 
-    /**
-     * Reads {@code concord.replica-lag} for the calling thread's application, and throws if it is invalid.
-     *
-     * @return gives the lag of an application with these JDBC data sources; may block
-     */
-    Function<List<?>, Duration> replicaLag();
+    /** Tells how far the databases of one application may be behind. */
+    interface Replicas extends AutoCloseable {
+        /**
+         * Returns the lag of a load from any of these JDBC data sources; null if it may exceed the declared one. May block.
+         *
+         * @param beganNanos the start of the load, by {@link System#nanoTime}
+         */
+        @Nullable
+        Duration lagOf(List<?> dataSources, long beganNanos);
+
+        @Override
+        default void close() {}
+    }
+
+    /** Reads {@code concord.replica-lag} for the calling thread's application, and throws if it is invalid. */
+    Replicas replicas();
 
     boolean isOutage(Throwable failure);
 

@@ -155,17 +155,21 @@ final class ReplicaReads {
 
     /** Like {@link #watchThread}, for a load. Spring binds the connections of all data sources to a transaction, but outside one they cannot be seen. */
     Supplier<Duration> watchLoad(long beganNanos) {
-        return orUnseen(watchThread(beganNanos), !TransactionSynchronizationManager.isSynchronizationActive());
+        Supplier<Duration> seen = watchThread(beganNanos);
+        return TransactionSynchronizationManager.isSynchronizationActive() ? seen : orUnseen(seen, beganNanos);
     }
 
     Supplier<Duration> watchAsynchronousLoad(long beganNanos) {
-        return orUnseen(watchAllThreads(beganNanos), true);
+        return orUnseen(watchAllThreads(beganNanos), beganNanos);
     }
 
-    private Supplier<Duration> orUnseen(Supplier<Duration> seen, boolean mayLackTransaction) {
-        return mayLackTransaction && sources.hasUnroutedReplica()
-                ? () -> Collections.max(List.of(lag, seen.get()))
-                : seen;
+    private Supplier<Duration> orUnseen(Supplier<Duration> seen, long beganNanos) {
+        if (!sources.hasUnroutedReplica()) {
+            return seen;
+        }
+        return () -> sources.mayUnroutedReplicaBeBeyondLag(beganNanos)
+                ? SourceLag.UNBOUNDED
+                : Collections.max(List.of(lag, seen.get()));
     }
 
     /** The {@link SourceLag} of a synchronous method, which may leave some of its reads to other threads. */

@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.concordcache.raft.jdbc.PrimaryConnections;
 import io.concordcache.raft.jdbc.ProbePoint;
 import io.concordcache.raft.jdbc.ReplicaDetector;
+import io.concordcache.raft.jdbc.ReplicaFinder;
 import io.concordcache.raft.jdbc.ReplicaLagMeter;
 import io.concordcache.raft.jdbc.ServerRole;
 import io.concordcache.spring.compat.LazyConnections;
@@ -67,10 +68,14 @@ final class ReplicaSources {
     /** The data sources below Spring's proxies; null once the application has started. */
     private volatile @Nullable Set<DataSource> pools = new CopyOnWriteArraySet<>();
 
-    private volatile boolean hasUnroutedReplica;
+    /** Empty unless one of them leads to a replica that the application uses without routing. */
+    private volatile List<DataSource> measured = List.of();
+
+    private final ReplicaFinder finder;
 
     ReplicaSources(ReplicaSettings settings) {
         this.settings = settings;
+        this.finder = new ReplicaFinder(settings.lag());
     }
 
     void register(DataSource source) {
@@ -106,14 +111,14 @@ final class ReplicaSources {
         Set<DataSource> all = Objects.requireNonNullElse(pools, Set.of());
         pools = null;
         boolean hasRouting = !routers.isEmpty() || !replicated.isEmpty();
-        hasUnroutedReplica = settings.lag().isPositive()
+        boolean hasUnroutedReplica = settings.lag().isPositive()
                 && (hasRouting || all.size() > 1 || settings.isExplicit())
                 && all.stream()
                         .filter(pool -> !hasRouting || !isOnlyRoutedTo(pool, beans))
                         .anyMatch(this::reportsReplica);
         if (hasUnroutedReplica) {
-            LOG.info(
-                    "A data source leads to a read replica, so concord.replica-lag applies to all cached methods outside transactions");
+            measured = Stream.concat(all.stream(), replicated.keySet().stream()).toList();
+            var _ = finder.mayHaveReplica(measured); // the first measurement
         }
     }
 
@@ -146,7 +151,12 @@ final class ReplicaSources {
     }
 
     boolean hasUnroutedReplica() {
-        return hasUnroutedReplica;
+        return !measured.isEmpty();
+    }
+
+    /** See {@link ReplicaFinder#mayBeBeyondLag}. */
+    boolean mayUnroutedReplicaBeBeyondLag(long beganNanos) {
+        return finder.mayBeBeyondLag(measured, beganNanos);
     }
 
     private static DataSource poolOf(DataSource source) {
@@ -194,6 +204,7 @@ final class ReplicaSources {
 
     void close() {
         meters.values().forEach(ReplicaLagMeter::close);
+        finder.close();
     }
 
     /** Makes each router tell the listener which target it selects outside a transaction. */
@@ -203,8 +214,7 @@ final class ReplicaSources {
 
     private void observe(DataSource root, AbstractRoutingDataSource router, Consumer<Route> listener) {
         ObservedRoutes.install(router, target -> {
-            if (TransactionSynchronizationManager.isActualTransactionActive()
-                    || (!meters.isEmpty() && ReplicaLagMeter.isSampling())) {
+            if (TransactionSynchronizationManager.isActualTransactionActive() || ReplicaLagMeter.isSampling()) {
                 return;
             }
             AbstractRoutingDataSource nested = unwrap(target, AbstractRoutingDataSource.class);

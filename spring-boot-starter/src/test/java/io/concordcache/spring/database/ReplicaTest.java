@@ -7,10 +7,14 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.concordcache.hibernate.PostgresqlReplica;
 import io.concordcache.hibernate.PostgresqlServer;
 import io.concordcache.hibernate.SharedServers;
+import io.concordcache.raft.config.ReplicaLagSetting;
 import io.concordcache.raft.jdbc.ProbePoint;
 import io.concordcache.raft.jdbc.ReplicaDetector;
+import io.concordcache.raft.jdbc.ReplicaFinder;
 import io.concordcache.raft.jdbc.ServerRole;
+import io.concordcache.spi.ProviderSupport;
 import io.concordcache.spring.contract.StarterWarnings;
+import io.concordcache.transactions.Providers;
 import jakarta.persistence.Cache;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -50,6 +54,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.jdbc.PgConnection;
 import org.postgresql.jdbc.PgDatabaseMetaData;
+import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.cache.CacheManager;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
@@ -222,8 +227,50 @@ class ReplicaTest {
                                     "put", id -> bank.balances.put(id, () -> bank.select(id))),
                             70);
                     bank.advanceStoreClock(120);
-                    assertThat(bank.balances.get(200, old)).isEqualTo(bank.balances.get(200, () -> -1));
+                    replica.resume();
+                    await().untilAsserted(() ->
+                            assertThat(bank.balances.get(200, old)).isEqualTo(bank.balances.get(200, () -> -1)));
                 });
+    }
+
+    @Test
+    void aPoolOnAReplicaIsMeasuredAlthoughItsReadsAreNotSeen() {
+        JdbcTemplate standby = new JdbcTemplate(replicaPool);
+        Bank.withJdbc(primaryPool)
+                .withBean(
+                        "replica", HikariDataSource.class, () -> replicaPool, bean -> bean.setAutowireCandidate(false))
+                .withPropertyValues(SHORT_LAG)
+                .run(context -> outlastTheLag(
+                        context,
+                        bank -> bank.balances.get(
+                                1,
+                                () -> standby.queryForObject(
+                                        "select balance from account where id = 1", Integer.class))));
+    }
+
+    @Test
+    void theDataSourcesOfCdiAreMeasured() {
+        List<DataSource> sources = List.of(replicaPool, primaryPool);
+        new JdbcTemplate(primaryPool).update("update account set balance = 70");
+        try (ProviderSupport.Replicas replicas = Providers.replicas()) {
+            await().during(Duration.ofMillis(300)).until(() -> replicas.lagOf(sources, System.nanoTime()) == null);
+            long whileBehind = System.nanoTime();
+            replica.resume();
+            await().until(() -> ReplicaLagSetting.DEFAULT.equals(replicas.lagOf(sources, System.nanoTime())));
+            assertThat(replicas.lagOf(sources, whileBehind)).isNull();
+        }
+    }
+
+    @Test
+    void aReplicaThatCannotBeReachedMayBeBehind() {
+        List<DataSource> sources = List.of(replicaPool, primaryPool);
+        replica.resume();
+        try (ReplicaFinder finder = new ReplicaFinder(Duration.ofMillis(300))) {
+            ConditionFactory soon = await().pollInSameThread().pollInterval(Duration.ofMillis(10));
+            soon.until(() -> !finder.mayBeBeyondLag(sources, System.nanoTime()));
+            replicaPool.close();
+            soon.during(Duration.ofMillis(600)).until(() -> finder.mayBeBeyondLag(sources, System.nanoTime()));
+        }
     }
 
     /** A bean that reads from the pool that it is given. */
@@ -629,17 +676,16 @@ class ReplicaTest {
     }
 
     private void checkMethodBeyondTheLag(DataSource source, Function<Bank, Integer> method) {
-        Bank.withJdbc(source).withPropertyValues(SHORT_LAG).run(context -> {
-            Bank bank = new Bank(context);
-            outlastTheLag(
-                    bank,
-                    () -> bank.balances.change(1, () -> bank.write(() -> bank.update(1, 70))),
-                    () -> method.apply(bank),
-                    () -> context.getBean(CacheManager.class)
-                                    .getCache("balances")
-                                    .get(1L)
-                            != null);
-        });
+        Bank.withJdbc(source).withPropertyValues(SHORT_LAG).run(context -> outlastTheLag(context, method));
+    }
+
+    private void outlastTheLag(AssertableApplicationContext context, Function<Bank, Integer> method) {
+        Bank bank = new Bank(context);
+        outlastTheLag(
+                bank,
+                () -> bank.balances.change(1, () -> bank.write(() -> bank.update(1, 70))),
+                () -> method.apply(bank),
+                () -> context.getBean(CacheManager.class).getCache("balances").get(1L) != null);
     }
 
     @Test

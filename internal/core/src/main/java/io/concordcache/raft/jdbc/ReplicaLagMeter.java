@@ -20,7 +20,7 @@ public final class ReplicaLagMeter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaLagMeter.class);
     private static final int SAMPLES_PER_LAG = 8;
     private static final long MIN_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** PostgreSQL shows an asynchronous commit up to 600 ms before it is in the flushed log. */
     private static final long FLUSH_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -79,7 +79,7 @@ public final class ReplicaLagMeter implements AutoCloseable {
         Verdict verdict;
         try {
             LogPositionReader reader = LogPositionReader.of(driver);
-            if (reader == null || (reader == LogPositionReader.MARIADB && scope == Scope.ANY_DATABASE)) {
+            if (reader == null || !identifiesPrimary(reader, scope)) {
                 verdict = withoutEvidence(now);
             } else if (reader.canAsk(driver, point)) {
                 verdict = measure(reader, driver);
@@ -96,6 +96,16 @@ public final class ReplicaLagMeter implements AutoCloseable {
             return verdict;
         }
         return now - suspectUntilNanos >= 0 ? verdict : new Verdict(false, now);
+    }
+
+    /** Returns false if the kind of database gives no evidence. Sends nothing. */
+    static boolean canMeasure(Connection connection, Scope scope) throws SQLException {
+        LogPositionReader reader = LogPositionReader.of(DriverConnections.of(connection));
+        return reader != null && identifiesPrimary(reader, scope);
+    }
+
+    private static boolean identifiesPrimary(LogPositionReader reader, Scope scope) {
+        return reader != LogPositionReader.MARIADB || scope == Scope.ONE_DATABASE;
     }
 
     private static Verdict withoutEvidence(long now) {
