@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The sets in a cyclic value find their elements after each kind of read. */
-@Tag("slow")
+@Tag("long")
 class CyclicValuesTest extends RolesFixture {
     /** Serialization reads the fields in alphabetical order, so the id is missing when the friends are hashed. */
     static final class Person implements Serializable {

@@ -262,11 +262,29 @@ class ReplicaTest {
     }
 
     @Test
+    @Tag("long")
+    void aRareLoadFindsTheReplicaMeasured() {
+        List<DataSource> sources = List.of(replicaPool, primaryPool);
+        replica.resume();
+        Duration lag = Duration.ofSeconds(2);
+        try (ReplicaFinder finder = new ReplicaFinder(lag)) {
+            assertThat(finder.mayHaveReplica(sources)).isTrue();
+            await().until(() -> !finder.mayBeBeyondLag(sources, System.nanoTime()));
+            await().pollDelay(lag.multipliedBy(2))
+                    .pollInterval(lag.multipliedBy(2))
+                    .atMost(Duration.ofSeconds(30))
+                    .until(() -> !finder.mayBeBeyondLag(sources, System.nanoTime()));
+        }
+    }
+
+    @Test
+    @Tag("long")
     void aReplicaThatCannotBeReachedMayBeBehind() {
         List<DataSource> sources = List.of(replicaPool, primaryPool);
         replica.resume();
         try (ReplicaFinder finder = new ReplicaFinder(Duration.ofMillis(300))) {
             ConditionFactory soon = await().pollInSameThread().pollInterval(Duration.ofMillis(10));
+            assertThat(finder.mayHaveReplica(sources)).isTrue();
             soon.until(() -> !finder.mayBeBeyondLag(sources, System.nanoTime()));
             replicaPool.close();
             soon.during(Duration.ofMillis(600)).until(() -> finder.mayBeBeyondLag(sources, System.nanoTime()));

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the driver's connection behind pools and proxies. */
 public final class DriverConnections {
+    private static final int NETWORK_TIMEOUT_MILLIS = 15_000;
+
     private static final int MAX_WRAPPERS = 8;
 
     /** For pools that unwrap only to a type that their own connections lack. */
@@ -161,5 +163,22 @@ public final class DriverConnections {
     private interface Unwrapping {
         @Nullable
         Object get() throws SQLException;
+    }
+
+    interface Query<T extends @Nullable Object> {
+        T run() throws SQLException;
+    }
+
+    /** Ends the wait for a server that has vanished without closing its connections. */
+    static <T extends @Nullable Object> T withNetworkTimeout(Connection driver, Query<T> query) throws SQLException {
+        int before = driver.getNetworkTimeout();
+        driver.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MILLIS);
+        try {
+            return query.run();
+        } finally {
+            if (!driver.isClosed()) {
+                driver.setNetworkTimeout(Runnable::run, before);
+            }
+        }
     }
 }

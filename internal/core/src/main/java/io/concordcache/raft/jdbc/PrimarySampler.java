@@ -13,15 +13,12 @@ import org.slf4j.LoggerFactory;
 /** Records the recent log positions of a primary, on a thread that runs only while they are in demand. Times are by {@link System#nanoTime}. Thread-safe. */
 final class PrimarySampler {
     static final String THREAD_NAME = "concord-replica-lag";
+    static final long IDLE_NANOS = TimeUnit.HOURS.toNanos(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(PrimarySampler.class);
-    private static final long IDLE_NANOS = TimeUnit.HOURS.toNanos(1);
 
     /** Short, because the caller may hold the last connection of a pool. */
     private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-
-    /** Ends the wait for a server that has vanished without closing its connections. */
-    private static final int NETWORK_TIMEOUT_MILLIS = 15_000;
 
     /** The position includes all commits before the time. */
     record Sample(LogPosition position, long nanos) {}
@@ -62,12 +59,7 @@ final class PrimarySampler {
         History before = history;
         if (!isRunning && !isClosed) {
             isRunning = true;
-            // The caller's inheritable state may route to a replica.
-            Thread.ofPlatform()
-                    .name(THREAD_NAME)
-                    .daemon()
-                    .inheritInheritableThreadLocals(false)
-                    .start(this::run);
+            startThread(this::run);
         }
         if (before.hasFailed || (!before.samples.isEmpty() && now - before.samples.getFirst().nanos < periodNanos)) {
             return false;
@@ -83,6 +75,17 @@ final class PrimarySampler {
             Thread.currentThread().interrupt();
         }
         return !history.samples.equals(before.samples);
+    }
+
+    /** The caller's inheritable state may route to a replica. */
+    static void startThread(Runnable work) {
+        Thread thread = Thread.ofPlatform()
+                .name(THREAD_NAME)
+                .daemon()
+                .inheritInheritableThreadLocals(false)
+                .unstarted(work);
+        thread.setContextClassLoader(Thread.currentThread().getContextClassLoader()); // a pool may load its driver
+        thread.start();
     }
 
     private void run() {
@@ -119,18 +122,7 @@ final class PrimarySampler {
     private static @Nullable LogPosition read(Connection connection) throws SQLException {
         Connection driver = DriverConnections.of(connection);
         LogPositionReader reader = LogPositionReader.of(driver);
-        if (reader == null) {
-            return null;
-        }
-        int before = driver.getNetworkTimeout();
-        driver.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MILLIS);
-        try {
-            return reader.ofPrimary(driver);
-        } finally {
-            if (!driver.isClosed()) {
-                driver.setNetworkTimeout(Runnable::run, before);
-            }
-        }
+        return reader == null ? null : DriverConnections.withNetworkTimeout(driver, () -> reader.ofPrimary(driver));
     }
 
     private synchronized void record(@Nullable LogPosition position, long began) {

@@ -1,26 +1,24 @@
 package io.concordcache.raft.jdbc;
 
 import io.concordcache.raft.jdbc.ReplicaLagMeter.Scope;
-import io.concordcache.raft.jdbc.ReplicaLagMeter.Verdict;
-import io.concordcache.raft.log.DaemonThreads;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds an application's read replicas and measures their lag, where Concord cannot see which connection a method uses. While it is asked, it borrows a
- * connection from each data source once a minute, or when a measurement expires, on a thread without a transaction. Loaded only with JDBC. Thread-safe.
+ * Finds an application's read replicas and has their lag monitored, where Concord cannot see which connection a method uses. While it is asked, it borrows a
+ * connection from each data source once a minute, on a thread without a transaction. Loaded only with JDBC. Thread-safe.
  */
 public final class ReplicaFinder implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaFinder.class);
@@ -29,25 +27,22 @@ public final class ReplicaFinder implements AutoCloseable {
     /** Short, because the caller may hold the last connection of a pool. */
     private static final long FIRST_ANSWER_SECONDS = 2;
 
-    /** @param sinceNanos when the first verdict after the last refusal was given */
-    private record Measurement(Verdict verdict, long sinceNanos) {}
-
     private final Duration lag;
+    private final List<ReplicaLagMeter> primaries = new CopyOnWriteArrayList<>();
+    private final List<ReplicaMonitor> replicas = new CopyOnWriteArrayList<>();
     private final ReplicaDetector detector = new ReplicaDetector();
     private final CompletableFuture<@Nullable Void> firstAnswer = new CompletableFuture<>();
     private volatile ServerRole found = ServerRole.UNKNOWN;
 
-    /** An unreachable data source keeps its role, because a replica that returns is often far behind. Used by one thread at a time. */
-    private final Map<DataSource, ServerRole> knownRoles = new IdentityHashMap<>();
-
-    /** Null if no replica can be measured. */
-    private volatile @Nullable Measurement measurement = new Measurement(new Verdict(false, 0), 0);
-
     // Guarded by this.
-    private final Map<DataSource, ReplicaLagMeter> metersByPrimary = new IdentityHashMap<>();
+    private final Set<DataSource> knownPrimaries = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Set<DataSource> knownReplicas = Collections.newSetFromMap(new IdentityHashMap<>());
     private boolean isAsking;
     private boolean isClosed;
     private long dueNanos = System.nanoTime();
+
+    /** @param isMeasurable whether the kind of database tells its log position */
+    private record Answer(DataSource source, ServerRole role, boolean isMeasurable) {}
 
     public ReplicaFinder(Duration lag) {
         this.lag = lag;
@@ -64,28 +59,23 @@ public final class ReplicaFinder implements AutoCloseable {
     }
 
     /**
-     * Returns whether a replica that can be measured is not known to have been within the lag since that time. Does not wait for a measurement.
+     * Returns whether a monitored replica is not known to have been within the lag since that time. Does not wait.
      *
      * @param beganNanos by {@link System#nanoTime}
      */
     public boolean mayBeBeyondLag(List<?> dataSources, long beganNanos) {
-        if (dataSources.isEmpty()) {
-            return false;
-        }
         askIfDue(dataSources);
-        return measurement instanceof Measurement(Verdict verdict, long since)
-                && !(verdict.allowsCaching()
-                        && beganNanos - since >= 0
-                        && verdict.untilNanos() - System.nanoTime() > 0);
+        boolean isWithinLag = true;
+        for (ReplicaMonitor replica : replicas) {
+            isWithinLag &= replica.isWithinLagSince(beganNanos); // keeps each monitor running
+        }
+        return !isWithinLag;
     }
 
     private void askIfDue(List<?> dataSources) {
-        if (takeTurn()) {
+        if (!dataSources.isEmpty() && takeTurn()) {
             var _ = firstAnswer.completeOnTimeout(null, FIRST_ANSWER_SECONDS, TimeUnit.SECONDS);
-            List<DataSource> sources =
-                    dataSources.stream().map(DataSource.class::cast).toList();
-            DaemonThreads.newThread("concord-replica-finder", () -> ask(sources))
-                    .start();
+            PrimarySampler.startThread(() -> ask(dataSources));
         }
     }
 
@@ -97,34 +87,21 @@ public final class ReplicaFinder implements AutoCloseable {
         return true;
     }
 
-    private void ask(List<DataSource> sources) {
-        long validNanos = INTERVAL_NANOS;
+    private void ask(List<?> dataSources) {
         try {
-            List<ServerRole> roles = rolesOf(sources);
-            if (sources.size() > 1 && !firstAnswer.isDone()) {
-                roles = rolesOf(sources); // a read-only source is recognized only after a writable one
+            List<Answer> answers = answersOf(dataSources);
+            if (dataSources.size() > 1 && !firstAnswer.isDone()) {
+                answers = answersOf(dataSources); // a read-only source is recognized only after a writable one
             }
-            recordRoles(roles);
-            Verdict verdict =
-                    measure(select(sources, roles, ServerRole.REPLICA), select(sources, roles, ServerRole.PRIMARY));
-            recordVerdict(verdict);
-            if (verdict != null) {
-                validNanos = Math.min(validNanos, verdict.untilNanos() - System.nanoTime());
-            }
+            monitor(answers);
+            recordRoles(answers.stream().map(Answer::role).toList());
         } finally {
             synchronized (this) {
                 isAsking = false;
-                dueNanos = System.nanoTime() + validNanos;
+                dueNanos = System.nanoTime() + INTERVAL_NANOS;
             }
             firstAnswer.complete(null);
         }
-    }
-
-    private static List<DataSource> select(List<DataSource> sources, List<ServerRole> roles, ServerRole role) {
-        return IntStream.range(0, sources.size())
-                .filter(i -> roles.get(i) == role)
-                .mapToObj(sources::get)
-                .toList();
     }
 
     private void recordRoles(List<ServerRole> roles) {
@@ -140,64 +117,53 @@ public final class ReplicaFinder implements AutoCloseable {
         }
     }
 
-    private void recordVerdict(@Nullable Verdict verdict) {
-        long since = measurement instanceof Measurement last && last.verdict.allowsCaching()
-                ? last.sinceNanos
-                : System.nanoTime();
-        measurement = verdict == null ? null : new Measurement(verdict, since);
-    }
-
-    /** Returns a refusal, or else the verdict that expires first. A meter accepts the replica of an unrelated primary. */
-    private @Nullable Verdict measure(List<DataSource> replicas, List<DataSource> primaries) {
-        List<Verdict> verdicts = new ArrayList<>();
-        for (DataSource replica : replicas) {
-            try (Connection connection = replica.getConnection()) {
-                if (ReplicaLagMeter.canMeasure(connection, Scope.ANY_DATABASE)) {
-                    primaries.forEach(each -> verdicts.add(meterOf(each).check(connection, ProbePoint.AFTER_BEGIN)));
-                }
-            } catch (SQLException | RuntimeException e) {
-                LOG.debug("A replica cannot be measured now", e);
-                verdicts.add(new Verdict(false, System.nanoTime() + ReplicaLagMeter.RETRY_NANOS));
+    private synchronized void monitor(List<Answer> answers) {
+        if (isClosed) {
+            return;
+        }
+        for (DataSource source : measurable(answers, ServerRole.PRIMARY)) {
+            if (knownPrimaries.add(source)) {
+                primaries.add(new ReplicaLagMeter(lag, Scope.ANY_DATABASE, PrimaryConnections.of(source)));
             }
         }
-        return verdicts.stream()
-                .reduce((one, other) -> new Verdict(
-                        one.allowsCaching() && other.allowsCaching(),
-                        one.untilNanos() - other.untilNanos() < 0 ? one.untilNanos() : other.untilNanos()))
-                .orElse(null);
-    }
-
-    private synchronized ReplicaLagMeter meterOf(DataSource primary) {
-        ReplicaLagMeter meter = metersByPrimary.computeIfAbsent(
-                primary, _ -> new ReplicaLagMeter(lag, Scope.ANY_DATABASE, PrimaryConnections.of(primary)));
-        if (isClosed) {
-            meter.close();
+        for (DataSource source : measurable(answers, ServerRole.REPLICA)) {
+            if (knownReplicas.add(source)) {
+                replicas.add(new ReplicaMonitor(source, primaries));
+            }
         }
-        return meter;
+        replicas.forEach(ReplicaMonitor::demand);
     }
 
-    private List<ServerRole> rolesOf(List<DataSource> sources) {
-        return sources.stream()
-                .map(source ->
-                        knownRoles.merge(source, roleOf(source), (last, now) -> now == ServerRole.UNKNOWN ? last : now))
+    private static List<DataSource> measurable(List<Answer> answers, ServerRole role) {
+        return answers.stream()
+                .filter(answer -> answer.isMeasurable && answer.role == role)
+                .map(Answer::source)
                 .toList();
     }
 
-    private ServerRole roleOf(DataSource source) {
+    private List<Answer> answersOf(List<?> dataSources) {
+        return dataSources.stream().map(each -> answerOf((DataSource) each)).toList();
+    }
+
+    private Answer answerOf(DataSource source) {
         try (Connection connection = source.getConnection()) {
-            return detector.role(connection, ProbePoint.AFTER_BEGIN);
+            return new Answer(
+                    source,
+                    detector.role(connection, ProbePoint.AFTER_BEGIN),
+                    ReplicaLagMeter.canMeasure(connection, Scope.ANY_DATABASE));
         } catch (SQLException e) {
             LOG.debug("A data source cannot be inspected now", e);
-            return ServerRole.UNKNOWN;
+            return new Answer(source, ServerRole.UNKNOWN, false);
         } catch (RuntimeException e) {
             LOG.debug("A data source is inactive, or needs a caller's context", e);
-            return ServerRole.PRIMARY;
+            return new Answer(source, ServerRole.PRIMARY, false);
         }
     }
 
     @Override
     public synchronized void close() {
         isClosed = true;
-        metersByPrimary.values().forEach(ReplicaLagMeter::close);
+        replicas.forEach(ReplicaMonitor::close);
+        primaries.forEach(ReplicaLagMeter::close);
     }
 }

@@ -108,7 +108,24 @@ public final class ReplicaLagMeter implements AutoCloseable {
         return reader != LogPositionReader.MARIADB || scope == Scope.ONE_DATABASE;
     }
 
-    private static Verdict withoutEvidence(long now) {
+    /** Judges a connection that the caller has borrowed for this purpose. */
+    Verdict measureNow(Connection connection) throws SQLException {
+        Connection driver = DriverConnections.of(connection);
+        LogPositionReader reader = LogPositionReader.of(driver);
+        try {
+            return reader == null
+                    ? withoutEvidence(System.nanoTime())
+                    : DriverConnections.withNetworkTimeout(driver, () -> measure(reader, driver));
+        } catch (SQLException e) {
+            if (driver.isClosed()) {
+                throw e;
+            }
+            LOG.debug("A replica has not told its log position", e);
+            return withoutEvidence(System.nanoTime());
+        }
+    }
+
+    static Verdict withoutEvidence(long now) {
         return new Verdict(true, now + ServerProbe.VALIDITY_NANOS);
     }
 
