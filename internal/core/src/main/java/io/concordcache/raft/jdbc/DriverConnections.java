@@ -165,20 +165,20 @@ public final class DriverConnections {
         Object get() throws SQLException;
     }
 
-    interface Query<T extends @Nullable Object> {
-        T run() throws SQLException;
+    /** Restores a connection's setting. */
+    interface Restorer extends AutoCloseable {
+        @Override
+        void close() throws SQLException;
     }
 
     /** Ends the wait for a server that has vanished without closing its connections. */
-    static <T extends @Nullable Object> T withNetworkTimeout(Connection driver, Query<T> query) throws SQLException {
+    static Restorer setNetworkTimeout(Connection driver) throws SQLException {
         int before = driver.getNetworkTimeout();
         driver.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MILLIS);
-        try {
-            return query.run();
-        } finally {
+        return () -> {
             if (!driver.isClosed()) {
                 driver.setNetworkTimeout(Runnable::run, before);
             }
-        }
+        };
     }
 }

@@ -122,7 +122,12 @@ final class PrimarySampler {
     private static @Nullable LogPosition read(Connection connection) throws SQLException {
         Connection driver = DriverConnections.of(connection);
         LogPositionReader reader = LogPositionReader.of(driver);
-        return reader == null ? null : DriverConnections.withNetworkTimeout(driver, () -> reader.ofPrimary(driver));
+        if (reader == null) {
+            return null;
+        }
+        try (var _ = DriverConnections.setNetworkTimeout(driver)) {
+            return reader.ofPrimary(driver);
+        }
     }
 
     private synchronized void record(@Nullable LogPosition position, long began) {

@@ -112,10 +112,8 @@ public final class ReplicaLagMeter implements AutoCloseable {
     Verdict measureNow(Connection connection) throws SQLException {
         Connection driver = DriverConnections.of(connection);
         LogPositionReader reader = LogPositionReader.of(driver);
-        try {
-            return reader == null
-                    ? withoutEvidence(System.nanoTime())
-                    : DriverConnections.withNetworkTimeout(driver, () -> measure(reader, driver));
+        try (var _ = DriverConnections.setNetworkTimeout(driver)) {
+            return reader == null ? withoutEvidence(System.nanoTime()) : measure(reader, driver);
         } catch (SQLException e) {
             if (driver.isClosed()) {
                 throw e;
