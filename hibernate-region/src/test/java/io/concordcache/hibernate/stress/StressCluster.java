@@ -53,7 +53,9 @@ final class StressCluster implements AutoCloseable {
     /** The process that runs beside the database: first the schema setup, then the outside writer. */
     private static final int OUTSIDE = 0;
 
-    private static final long START_SECONDS = 300;
+    /** A restarting process competes with all worker threads of the others, so on two cores it can take minutes. */
+    private static final long START_SECONDS = 900;
+
     private static final long EXIT_TIMEOUT_SECONDS = 30;
     private static final int LONGEST_STOP_MILLIS = 2_500;
     private static final long HOUR_MILLIS = TimeUnit.HOURS.toMillis(1);
