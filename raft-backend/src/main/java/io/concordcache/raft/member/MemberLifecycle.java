@@ -244,7 +244,7 @@ final class MemberLifecycle implements ExitHook.Task {
         if (components.levelReconciler.mayServe()) {
             return true;
         }
-        StartDeadline deadline = StartDeadline.of(components.directory.path());
+        StartDeadline deadline = StartDeadline.of(components.replica);
         long reportAt = System.nanoTime() + (isNew ? QUIET_NANOS : 0);
         String reported = null;
         while (!components.levelReconciler.mayServe()) {
@@ -291,7 +291,7 @@ final class MemberLifecycle implements ExitHook.Task {
 
     /** Waits until there is a leader and this replica is up to date; false if the incarnation ends first. */
     private boolean awaitCluster(ClusterSettings cluster) {
-        StartDeadline deadline = StartDeadline.of(components.directory.path());
+        StartDeadline deadline = StartDeadline.of(components.replica);
         boolean hasSeenLeader = false;
         while (components.statusReporter.leader() == null || !isUpToDate() || !awaitUpdater(deadline)) {
             RatisMember member = components.replica.memberOrNull();

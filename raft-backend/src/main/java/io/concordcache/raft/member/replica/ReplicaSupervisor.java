@@ -125,7 +125,7 @@ public final class ReplicaSupervisor {
     }
 
     private void await(CompletableFuture<?> phase) {
-        StartDeadline deadline = StartDeadline.of(directory);
+        StartDeadline deadline = StartDeadline.of(replica);
         try {
             while (!isDone(phase)) {
                 if (deadline.hasPassed(true)) {

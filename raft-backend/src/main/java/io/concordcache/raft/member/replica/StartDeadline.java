@@ -1,6 +1,6 @@
 package io.concordcache.raft.member.replica;
 
-import java.nio.file.Path;
+import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -12,35 +12,56 @@ public final class StartDeadline {
     /** For a member without data. */
     private static final long BASE_SECONDS = 120;
 
-    /** How long a member waits for its turn to join. */
+    /** How long a member waits for its turn to join, or goes on replaying its log. */
     private static final long MAX_QUEUED_SECONDS = 3600;
 
-    /** 100 MB a minute, far below the throughput of even a busy machine. */
+    /** 100 MB a minute, for the transfer and loading of files, which report no progress. */
     private static final long BYTES_PER_SECOND = (100L << 20) / 60;
 
+    private static final long CAUGHT_UP_ENTRIES = 2_000;
+
     private final LongSupplier storedBytes;
+    private final LongSupplier progress;
     private final LongSupplier nanoTime;
     private final long began;
     private final long initialBytes;
+    private long lastProgress;
     private long queuedSeconds;
     private long seconds = BASE_SECONDS;
 
-    /** @param storedBytes the size of the log and snapshots; called now, and whenever the deadline is reached */
-    StartDeadline(LongSupplier storedBytes, LongSupplier nanoTime) {
+    /**
+     * @param storedBytes the size of the log and snapshots; called now, and whenever the deadline is reached
+     * @param progress changes whenever an entry of the log is replayed
+     */
+    StartDeadline(LongSupplier storedBytes, LongSupplier progress, LongSupplier nanoTime) {
         this.storedBytes = storedBytes;
+        this.progress = progress;
+        this.lastProgress = progress.getAsLong();
         this.nanoTime = nanoTime;
         this.began = nanoTime.getAsLong();
         this.initialBytes = storedBytes.getAsLong();
     }
 
-    /** Returns a deadline that starts now and allows for the data in this directory. */
-    public static StartDeadline of(Path directory) {
+    /** Returns a deadline that starts now and allows for the data of this replica. */
+    public static StartDeadline of(Replica replica) {
         return new StartDeadline(
                 () -> {
-                    StoreDirectory.Sizes sizes = StoreDirectory.sizes(directory);
+                    StoreDirectory.Sizes sizes = StoreDirectory.sizes(replica.directory());
                     return sizes.log() + sizes.snapshots();
                 },
+                () -> replayPosition(replica.stateMachine()),
                 System::nanoTime);
+    }
+
+    /**
+     * The applied index and Ratis' updater take turns: one runs to the end of a term, and waits for the other. Returns -1 once both have caught
+     * up, so that the writes of others cannot prolong a start that fails for another reason.
+     */
+    private static long replayPosition(RatisStateMachine machine) {
+        long followed = machine.followedIndex();
+        return machine.committedIndex() - followed > CAUGHT_UP_ENTRIES
+                ? followed + machine.applied().get()
+                : -1;
     }
 
     /**
@@ -59,6 +80,11 @@ public final class StartDeadline {
      *     deadline
      */
     public boolean hasPassed(boolean isLoading) {
+        long replayed = progress.getAsLong();
+        if (isLoading && replayed != lastProgress) {
+            lastProgress = replayed;
+            deferred();
+        }
         long elapsed = elapsedSeconds();
         if (elapsed >= seconds) {
             long bytes = storedBytes.getAsLong() - (isLoading ? 0 : initialBytes);

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StartDeadlineTest {
     private static final long MB = 1 << 20;
@@ -12,7 +14,7 @@ class StartDeadlineTest {
     private long seconds;
 
     private long secondsUntilItPasses(boolean isLoading, long arrivingPerSecond, long totalBytes) {
-        StartDeadline deadline = new StartDeadline(() -> bytes, () -> TimeUnit.SECONDS.toNanos(seconds));
+        StartDeadline deadline = new StartDeadline(() -> bytes, () -> 0, () -> TimeUnit.SECONDS.toNanos(seconds));
         while (!deadline.hasPassed(isLoading)) {
             seconds++;
             bytes = Math.min(totalBytes, bytes + arrivingPerSecond);
@@ -48,13 +50,24 @@ class StartDeadlineTest {
     }
 
     private long secondsUntilItPassesWhenDeferredFor(long deferredSeconds) {
-        StartDeadline deadline = new StartDeadline(() -> 0, () -> TimeUnit.SECONDS.toNanos(seconds));
+        StartDeadline deadline = new StartDeadline(() -> 0, () -> 0, () -> TimeUnit.SECONDS.toNanos(seconds));
         while (!deadline.hasPassed(false)) {
             if (++seconds <= deferredSeconds) {
                 deadline.deferred();
             }
         }
         return seconds;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 600, 720", "true, 100000, 3720", "false, 600, 120"})
+    void aSlowReplayIsAwaitedForUpToAnHour(boolean isLoading, long replaySeconds, long expected) {
+        StartDeadline deadline = new StartDeadline(
+                () -> 0, () -> Math.min(seconds, replaySeconds), () -> TimeUnit.SECONDS.toNanos(seconds));
+        while (!deadline.hasPassed(isLoading)) {
+            seconds++;
+        }
+        assertThat(seconds).isEqualTo(expected);
     }
 
     @Test
