@@ -30,6 +30,11 @@ public final class PostgresqlServer implements DatabaseServer {
         DatabaseServer.execute(url, sql);
     }
 
+    /** Returns the URL of the same database for the superuser. */
+    public static String asSuperuser(String url) {
+        return url.replace("?user=" + USER, "?user=" + Database.ADMIN);
+    }
+
     public String address() {
         return address;
     }

@@ -7,6 +7,7 @@ import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.DependencyGraph;
 import io.concordcache.hibernate.mapping.ViewGraph;
 import io.concordcache.raft.jdbc.ReplicaDetector;
+import io.concordcache.raft.jdbc.StatementFailures;
 import io.concordcache.raft.log.DaemonThreads;
 import io.concordcache.raft.store.concurrent.LeaseClock;
 import java.sql.Connection;
@@ -249,7 +250,7 @@ public final class DatabaseProbe {
                 return known.readAll(connection, each -> new MysqlCatalog(each, hiddenTriggers));
             }
         } catch (SQLException e) {
-            if (FingerprintReader.isTransient(e)) {
+            if (StatementFailures.isTransient(e)) {
                 throw e;
             }
             LOG.warn(

@@ -1,18 +1,16 @@
 package io.concordcache.hibernate.database;
 
 import io.concordcache.raft.jdbc.DriverConnections;
+import io.concordcache.raft.jdbc.StatementFailures;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.SQLRecoverableException;
-import java.sql.SQLTransientException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,9 +82,6 @@ public enum FingerprintReader {
                     "select '*', crc32(concat_ws(',', routine_name, last_altered, routine_definition))"
                             + " from information_schema.routines where routine_schema = database()"));
 
-    /** The classes of SQL states for lost connections, conflicts, lack of resources, timeouts and concurrent DDL. */
-    private static final Pattern TRANSIENT = Pattern.compile("08|40|5[3578]|70|XX000");
-
     private static final Logger LOG = LoggerFactory.getLogger(FingerprintReader.class);
     private static final int TIMEOUT_SECONDS = 10;
 
@@ -114,13 +109,6 @@ public enum FingerprintReader {
             case "MySQL", "MariaDB" -> MYSQL;
             default -> null;
         };
-    }
-
-    /** Returns whether a statement may succeed if it is repeated. */
-    static boolean isTransient(SQLException failure) {
-        return failure instanceof SQLTransientException
-                || failure instanceof SQLRecoverableException
-                || TRANSIENT.matcher(String.valueOf(failure.getSQLState())).lookingAt();
     }
 
     /** Reads all parts. May roll back the connection's transaction. */
@@ -193,7 +181,7 @@ public enum FingerprintReader {
             }
         } catch (SQLException e) {
             // A driver that fails over reports the other server's refusal of the login as the statement's error.
-            if (isTransient(e) || !connection.isValid(TIMEOUT_SECONDS)) {
+            if (StatementFailures.isTransient(e) || !connection.isValid(TIMEOUT_SECONDS)) {
                 throw e;
             }
             LOG.debug("The database has refused a part of its fingerprint", e);

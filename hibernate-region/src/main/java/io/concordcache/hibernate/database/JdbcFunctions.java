@@ -2,6 +2,7 @@ package io.concordcache.hibernate.database;
 
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.sql.BuiltInNames;
+import io.concordcache.raft.jdbc.StatementFailures;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
@@ -82,7 +83,7 @@ final class JdbcFunctions {
                 handler.accept(rows);
             }
         } catch (SQLException e) {
-            if (FingerprintReader.isTransient(e)) {
+            if (StatementFailures.isTransient(e)) {
                 throw e;
             }
             LOG.debug("Cannot list the routines", e);

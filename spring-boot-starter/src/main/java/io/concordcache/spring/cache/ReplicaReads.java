@@ -164,12 +164,14 @@ final class ReplicaReads {
     }
 
     private Supplier<Duration> orUnseen(Supplier<Duration> seen, long beganNanos) {
-        if (!sources.hasUnroutedReplica()) {
-            return seen;
-        }
-        return () -> sources.mayUnroutedReplicaBeBeyondLag(beganNanos)
-                ? SourceLag.UNBOUNDED
-                : Collections.max(List.of(lag, seen.get()));
+        return () -> {
+            if (!sources.hasUnroutedReplica()) {
+                return seen.get();
+            }
+            return sources.mayUnroutedReplicaBeBeyondLag(beganNanos)
+                    ? SourceLag.UNBOUNDED
+                    : Collections.max(List.of(lag, seen.get()));
+        };
     }
 
     /** The {@link SourceLag} of a synchronous method, which may leave some of its reads to other threads. */

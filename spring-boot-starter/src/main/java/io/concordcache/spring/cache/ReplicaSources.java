@@ -68,7 +68,10 @@ final class ReplicaSources {
     /** The data sources below Spring's proxies; null once the application has started. */
     private volatile @Nullable Set<DataSource> pools = new CopyOnWriteArraySet<>();
 
-    /** Empty unless one of them leads to a replica that the application uses without routing. */
+    /** Those that the application uses without routing, if it has several data sources or declares a lag. */
+    private volatile List<DataSource> unrouted = List.of();
+
+    /** All that may be needed to measure a replica among them. */
     private volatile List<DataSource> measured = List.of();
 
     private final ReplicaFinder finder;
@@ -111,14 +114,16 @@ final class ReplicaSources {
         Set<DataSource> all = Objects.requireNonNullElse(pools, Set.of());
         pools = null;
         boolean hasRouting = !routers.isEmpty() || !replicated.isEmpty();
-        boolean hasUnroutedReplica = settings.lag().isPositive()
-                && (hasRouting || all.size() > 1 || settings.isExplicit())
-                && all.stream()
-                        .filter(pool -> !hasRouting || !isOnlyRoutedTo(pool, beans))
-                        .anyMatch(this::reportsReplica);
-        if (hasUnroutedReplica) {
-            measured = Stream.concat(all.stream(), replicated.keySet().stream()).toList();
-            var _ = finder.mayHaveReplica(measured); // the first measurement
+        if (!settings.lag().isPositive() || !(hasRouting || all.size() > 1 || settings.isExplicit())) {
+            return;
+        }
+        measured = Stream.concat(all.stream(), replicated.keySet().stream()).toList();
+        unrouted = all.stream()
+                .filter(pool -> !hasRouting || !isOnlyRoutedTo(pool, beans))
+                .toList();
+        finder.askNow(unrouted);
+        if (hasUnroutedReplica()) {
+            finder.askNow(measured);
         }
     }
 
@@ -141,17 +146,10 @@ final class ReplicaSources {
                 || (bean != null && bean.getClass().getName().startsWith("org.springframework.boot."));
     }
 
-    private boolean reportsReplica(DataSource pool) {
-        try (Connection connection = pool.getConnection()) {
-            return unrelatedServers.reportedRole(connection, ProbePoint.AFTER_BEGIN) == ServerRole.REPLICA;
-        } catch (SQLException | RuntimeException e) {
-            LOG.debug("A data source could not be inspected", e);
-            return settings.isExplicit();
-        }
-    }
-
+    /** The answer can change, because a pool may be down at first, or fall back to the primary while its replica is. */
     boolean hasUnroutedReplica() {
-        return !measured.isEmpty();
+        List<DataSource> candidates = unrouted;
+        return !candidates.isEmpty() && finder.mayReportReplica(candidates, settings.isExplicit());
     }
 
     /** See {@link ReplicaFinder#mayBeBeyondLag}. */

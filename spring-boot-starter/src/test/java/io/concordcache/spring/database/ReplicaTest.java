@@ -3,27 +3,17 @@ package io.concordcache.spring.database;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.zaxxer.hikari.HikariDataSource;
-import io.concordcache.hibernate.PostgresqlReplica;
-import io.concordcache.hibernate.PostgresqlServer;
-import io.concordcache.hibernate.SharedServers;
-import io.concordcache.raft.config.ReplicaLagSetting;
 import io.concordcache.raft.jdbc.ProbePoint;
 import io.concordcache.raft.jdbc.ReplicaDetector;
-import io.concordcache.raft.jdbc.ReplicaFinder;
 import io.concordcache.raft.jdbc.ServerRole;
-import io.concordcache.spi.ProviderSupport;
 import io.concordcache.spring.contract.StarterWarnings;
-import io.concordcache.transactions.Providers;
 import jakarta.persistence.Cache;
-import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,14 +28,8 @@ import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
-import org.awaitility.core.ConditionFactory;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -54,8 +38,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.jdbc.PgConnection;
 import org.postgresql.jdbc.PgDatabaseMetaData;
-import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
-import org.springframework.cache.CacheManager;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
@@ -66,44 +48,8 @@ import org.springframework.web.context.request.RequestAttributes;
 import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
 
-/** Reads a row from a paused streaming replica after its update. With a lag of zero, the canaries must find stale entries. */
-@Tag("system")
-@Timeout(120)
-class ReplicaTest {
-    private static final String NO_LAG = "concord.replica-lag=0s";
-    private static final String SHORT_LAG = "concord.replica-lag=300ms";
-    private static final String SAME_ROWS = "spring.jpa.properties.hibernate.cache.concord.database=bank";
-
-    private static PostgresqlServer server;
-    private static PostgresqlReplica replica;
-
-    private final String url = Bank.createDatabase(server);
-    private final HikariDataSource primaryPool = Bank.pool(url);
-    private final HikariDataSource replicaPool = Bank.pool(replica.url(url));
-
-    @BeforeAll
-    static void start() throws IOException {
-        server = SharedServers.takePostgresql();
-        replica = server.startReplica();
-    }
-
-    @AfterAll
-    static void stop() throws IOException {
-        replica.close();
-    }
-
-    @BeforeEach
-    void pause() {
-        replica.pause();
-    }
-
-    @AfterEach
-    void closePools() {
-        replica.resume();
-        primaryPool.close();
-        replicaPool.close();
-    }
-
+/** Cached methods read a row from a paused replica after its update. With a lag of zero, the canary must find stale entries. */
+class ReplicaTest extends PausedReplicaFixture {
     private static Map<String, LongFunction<Integer>> methods(Bank bank, LongFunction<Integer> query) {
         Balances balances = bank.balances;
         Map<String, BiFunction<Long, Supplier<Integer>, Integer>> annotations = Map.of(
@@ -148,28 +94,6 @@ class ReplicaTest {
         return methods;
     }
 
-    /** Returns the names of the methods that cache their result after an update. */
-    private static List<String> caching(Bank bank, Map<String, LongFunction<Integer>> methods, int result) {
-        List<String> caching = new ArrayList<>();
-        methods.forEach((name, method) -> {
-            long id = bank.unusedId();
-            bank.balances.change(id, () -> bank.write(() -> bank.update(id, 70)));
-            assertThat(method.apply(id)).as(name).isEqualTo(result);
-            if (bank.balances.get(id, () -> -1) == result) {
-                caching.add(name);
-            }
-        });
-        return caching;
-    }
-
-    private static void assertNoneIsCached(Bank bank, Map<String, LongFunction<Integer>> methods) {
-        assertThat(caching(bank, methods, 100)).isEmpty();
-    }
-
-    private static void assertAllAreCached(Bank bank, Map<String, LongFunction<Integer>> methods, int result) {
-        assertThat(caching(bank, methods, result)).containsExactlyInAnyOrderElementsOf(methods.keySet());
-    }
-
     /** Lets the replica follow the primary, whose background work also advances the log, and waits until its rows are cached. */
     private static void awaitTimelyReplica(Bank bank) {
         replica.resume();
@@ -200,126 +124,6 @@ class ReplicaTest {
                             "put", id -> bank.balances.put(id, () -> bank.write(() -> bank.select(id)))),
                     70);
         });
-    }
-
-    @Test
-    void aPoolOnAReplicaIsFoundWithoutATransaction() {
-        JdbcTemplate standby = new JdbcTemplate(replicaPool);
-        Bank.withJdbc(primaryPool)
-                .withBean(
-                        "replica", HikariDataSource.class, () -> replicaPool, bean -> bean.setAutowireCandidate(false))
-                .run(context -> {
-                    Bank bank = new Bank(context);
-                    Supplier<Integer> old =
-                            () -> standby.queryForObject("select min(balance) from account", Integer.class);
-                    assertNoneIsCached(
-                            bank,
-                            Map.of(
-                                    "plain", id -> bank.balances.get(id, old),
-                                    "async",
-                                            id -> bank.balances
-                                                    .getAsync(id, old)
-                                                    .join()));
-                    assertAllAreCached(
-                            bank,
-                            Map.of(
-                                    "transaction", id -> bank.read(() -> bank.balances.get(id, () -> bank.select(id))),
-                                    "put", id -> bank.balances.put(id, () -> bank.select(id))),
-                            70);
-                    bank.advanceStoreClock(120);
-                    replica.resume();
-                    await().untilAsserted(() ->
-                            assertThat(bank.balances.get(200, old)).isEqualTo(bank.balances.get(200, () -> -1)));
-                });
-    }
-
-    @Test
-    void aPoolOnAReplicaIsMeasuredAlthoughItsReadsAreNotSeen() {
-        JdbcTemplate standby = new JdbcTemplate(replicaPool);
-        Bank.withJdbc(primaryPool)
-                .withBean(
-                        "replica", HikariDataSource.class, () -> replicaPool, bean -> bean.setAutowireCandidate(false))
-                .withPropertyValues(SHORT_LAG)
-                .run(context -> outlastTheLag(
-                        context,
-                        bank -> bank.balances.get(
-                                1,
-                                () -> standby.queryForObject(
-                                        "select balance from account where id = 1", Integer.class))));
-    }
-
-    @Test
-    void theDataSourcesOfCdiAreMeasured() {
-        List<DataSource> sources = List.of(replicaPool, primaryPool);
-        new JdbcTemplate(primaryPool).update("update account set balance = 70");
-        try (ProviderSupport.Replicas replicas = Providers.replicas()) {
-            await().during(Duration.ofMillis(300)).until(() -> replicas.lagOf(sources, System.nanoTime()) == null);
-            long whileBehind = System.nanoTime();
-            replica.resume();
-            await().until(() -> ReplicaLagSetting.DEFAULT.equals(replicas.lagOf(sources, System.nanoTime())));
-            assertThat(replicas.lagOf(sources, whileBehind)).isNull();
-        }
-    }
-
-    @Test
-    @Tag("long")
-    void aRareLoadFindsTheReplicaMeasured() {
-        List<DataSource> sources = List.of(replicaPool, primaryPool);
-        replica.resume();
-        Duration lag = Duration.ofSeconds(2);
-        try (ReplicaFinder finder = new ReplicaFinder(lag)) {
-            assertThat(finder.mayHaveReplica(sources)).isTrue();
-            await().until(() -> !finder.mayBeBeyondLag(sources, System.nanoTime()));
-            await().pollDelay(lag.multipliedBy(2))
-                    .pollInterval(lag.multipliedBy(2))
-                    .atMost(Duration.ofSeconds(30))
-                    .until(() -> !finder.mayBeBeyondLag(sources, System.nanoTime()));
-        }
-    }
-
-    @Test
-    @Tag("long")
-    void aReplicaThatCannotBeReachedMayBeBehind() {
-        List<DataSource> sources = List.of(replicaPool, primaryPool);
-        replica.resume();
-        try (ReplicaFinder finder = new ReplicaFinder(Duration.ofMillis(300))) {
-            ConditionFactory soon = await().pollInSameThread().pollInterval(Duration.ofMillis(10));
-            assertThat(finder.mayHaveReplica(sources)).isTrue();
-            soon.until(() -> !finder.mayBeBeyondLag(sources, System.nanoTime()));
-            replicaPool.close();
-            soon.during(Duration.ofMillis(600)).until(() -> finder.mayBeBeyondLag(sources, System.nanoTime()));
-        }
-    }
-
-    /** A bean that reads from the pool that it is given. */
-    private record Reports(DataSource source) {
-        int lowestBalance() {
-            return new JdbcTemplate(source).queryForObject("select min(balance) from account", Integer.class);
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"true", "false"})
-    void aRoutedPoolCountsWithoutATransactionIfAnotherBeanHasIt(boolean isShared) {
-        Bank.withJdbc(Routing.READ_ONLY_DATA_SOURCE.of(primaryPool, replicaPool))
-                .withBean(
-                        "replica", HikariDataSource.class, () -> replicaPool, bean -> bean.setAutowireCandidate(false))
-                .withBean(
-                        "router",
-                        AbstractRoutingDataSource.class,
-                        () -> Routing.router(primaryPool, replicaPool, () -> false),
-                        bean -> bean.setDependsOn("replica"),
-                        bean -> bean.setAutowireCandidate(false))
-                .withBean(
-                        Reports.class,
-                        () -> new Reports(isShared ? replicaPool : primaryPool),
-                        bean -> bean.setDependsOn(isShared ? "replica" : "router"))
-                .run(context -> {
-                    Bank bank = new Bank(context);
-                    Map<String, LongFunction<Integer>> method =
-                            Map.of("plain", id -> bank.balances.get(id, context.getBean(Reports.class)::lowestBalance));
-                    assertThat(caching(bank, method, isShared ? 100 : 70)).hasSize(isShared ? 0 : 1);
-                });
     }
 
     /** @param request null for a thread outside all requests */
@@ -622,88 +426,8 @@ class ReplicaTest {
         }
     }
 
-    /** Returns the kinds of data for which a transaction on the primary finds what the replica had. */
-    private static List<String> staleInHibernate(Bank bank) {
-        Map<String, Supplier<Boolean>> isFresh = Map.of(
-                "versioned", () -> bank.entities().find(Account.Card.class, 1L).balance == 70,
-                "unversioned", () -> bank.account(1).balance == 70,
-                "deleted", () -> bank.entities().find(Account.Card.class, 2L) == null,
-                "collection", () -> bank.account(2).tags.contains("new"),
-                "query",
-                        () -> bank.entities()
-                                        .createQuery("select min(balance) from Card", Integer.class)
-                                        .setHint("org.hibernate.cacheable", true)
-                                        .getSingleResult()
-                                == 70);
-        bank.write(() -> {
-            bank.entities().find(Account.Card.class, 1L).balance = 70;
-            bank.entities().remove(bank.entities().find(Account.Card.class, 2L));
-            bank.account(1).balance = 70;
-            return bank.account(2).tags.add("new");
-        });
-        bank.entities().getEntityManagerFactory().getCache().evict(Account.class, 1L); // the commit has cached it
-        isFresh.values().forEach(bank::read);
-        isFresh.values().forEach(check -> bank.inView(() -> bank.read(check)));
-        isFresh.values()
-                .forEach(check -> bank.inView(() -> {
-                    bank.read(() -> bank.select(3)); // the request keeps this connection
-                    return check.get();
-                }));
-        return isFresh.keySet().stream()
-                .filter(kind -> !bank.write(isFresh.get(kind)))
-                .toList();
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void hibernateCachesNoOldRow(Routing routing) {
-        Bank.withSecondLevelCache(routing.of(primaryPool, replicaPool))
-                .withPropertyValues(SAME_ROWS)
-                .run(context -> assertThat(staleInHibernate(new Bank(context))).isEmpty());
-    }
-
-    /** Repeats a read of the first account for several times the lag after its update, and then lets the replica catch up. */
-    private void outlastTheLag(Bank bank, Runnable change, Supplier<Integer> read, Supplier<Boolean> isCached) {
-        ConditionFactory soon = await().pollInSameThread().pollInterval(Duration.ofMillis(10));
-        replica.resume();
-        soon.until(() -> read.get() == 100 && isCached.get());
-        replica.pause();
-        change.run();
-        soon.during(Duration.ofMillis(600)).until(() -> read.get() == 100);
-        assertThat(isCached.get()).isFalse();
-        replica.resume();
-        soon.until(() -> read.get() == 70 && isCached.get());
-    }
-
-    @Test
-    void hibernateCachesNothingFromAReplicaThatIsTooFarBehind() {
-        Bank.withSecondLevelCache(Routing.READ_ONLY_DATA_SOURCE.of(primaryPool, replicaPool))
-                .withPropertyValues(SHORT_LAG)
-                .run(context -> {
-                    Bank bank = new Bank(context);
-                    Cache regions = bank.entities().getEntityManagerFactory().getCache();
-                    outlastTheLag(
-                            bank,
-                            () -> {
-                                bank.write(() -> bank.account(1).balance = 70);
-                                regions.evict(Account.class, 1L);
-                            },
-                            () -> bank.read(() -> bank.account(1).balance),
-                            () -> regions.contains(Account.class, 1L));
-                });
-    }
-
     private void checkMethodBeyondTheLag(DataSource source, Function<Bank, Integer> method) {
         Bank.withJdbc(source).withPropertyValues(SHORT_LAG).run(context -> outlastTheLag(context, method));
-    }
-
-    private void outlastTheLag(AssertableApplicationContext context, Function<Bank, Integer> method) {
-        Bank bank = new Bank(context);
-        outlastTheLag(
-                bank,
-                () -> bank.balances.change(1, () -> bank.write(() -> bank.update(1, 70))),
-                () -> method.apply(bank),
-                () -> context.getBean(CacheManager.class).getCache("balances").get(1L) != null);
     }
 
     @Test
@@ -735,45 +459,5 @@ class ReplicaTest {
                 isReading.remove();
             }
         });
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    @Tag("long")
-    void hibernateCachesNoOldRowOfALogicalReplica(Routing routing) {
-        replicaPool.setJdbcUrl(Bank.createDatabase(server));
-        hibernateCachesNoOldRow(routing);
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    @Tag("long")
-    @Tag("canary")
-    void canaryOfHibernate(Routing routing) {
-        Bank.withSecondLevelCache(routing.of(primaryPool, replicaPool))
-                .withPropertyValues(SAME_ROWS, NO_LAG)
-                .run(context ->
-                        assertThat(staleInHibernate(new Bank(context))).contains("unversioned", "collection", "query"));
-    }
-
-    @Test
-    @Tag("long")
-    void hibernateHitsWithoutAConnectionAndCachesUnchangedRows() {
-        Bank.withSecondLevelCache(Routing.READ_ONLY_DATA_SOURCE.of(primaryPool, replicaPool))
-                .withPropertyValues("concord.replica-lag=200ms")
-                .run(context -> {
-                    Bank bank = new Bank(context);
-                    bank.write(() -> bank.account(1));
-                    bank.read(() -> bank.account(1));
-                    assertThat(replicaPool.isRunning()).isFalse();
-                    replica.resume();
-                    await().until(() -> {
-                        bank.read(() -> bank.account(2));
-                        return bank.entities()
-                                .getEntityManagerFactory()
-                                .getCache()
-                                .contains(Account.class, 2L);
-                    });
-                });
     }
 }

@@ -56,6 +56,9 @@ final class PrimarySampler {
     synchronized boolean demand() {
         long now = System.nanoTime();
         demandedNanos = now;
+        if (!isRunning && history.hasFailed && now - askedNanos >= periodNanos) {
+            history = new History(history.samples, false); // the primary may have returned long ago
+        }
         History before = history;
         if (!isRunning && !isClosed) {
             isRunning = true;

@@ -7,9 +7,10 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds an application's read replicas and has their lag monitored, where Concord cannot see which connection a method uses. While it is asked, it borrows a
- * connection from each data source once a minute, on a thread without a transaction. Loaded only with JDBC. Thread-safe.
+ * Finds an application's read replicas and has their lag monitored, where Concord cannot see which connection a method uses. While it is asked, it
+ * borrows a connection from each data source once a minute, or sooner if one has never answered, on a thread without a transaction. It asks the longest
+ * list of data sources that it was given, which must include the others. Loaded only with JDBC. Thread-safe.
  */
 public final class ReplicaFinder implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaFinder.class);
@@ -28,24 +30,53 @@ public final class ReplicaFinder implements AutoCloseable {
     private static final long FIRST_ANSWER_SECONDS = 2;
 
     private final Duration lag;
-    private final List<ReplicaLagMeter> primaries = new CopyOnWriteArrayList<>();
-    private final List<ReplicaMonitor> replicas = new CopyOnWriteArrayList<>();
     private final ReplicaDetector detector = new ReplicaDetector();
     private final CompletableFuture<@Nullable Void> firstAnswer = new CompletableFuture<>();
     private volatile ServerRole found = ServerRole.UNKNOWN;
 
     // Guarded by this.
-    private final Set<DataSource> knownPrimaries = Collections.newSetFromMap(new IdentityHashMap<>());
-    private final Set<DataSource> knownReplicas = Collections.newSetFromMap(new IdentityHashMap<>());
+    private List<?> sources = List.of();
+    private final Map<DataSource, ReplicaLagMeter> primaries = new IdentityHashMap<>();
+    private final Set<DataSource> replicas = Collections.newSetFromMap(new IdentityHashMap<>());
+    private List<ReplicaMonitor> monitors = List.of();
+
+    /** What each data source has reported, if it has answered: UNKNOWN if it cannot be inspected, and REPLICA for good. */
+    private final Map<DataSource, ServerRole> reported = new IdentityHashMap<>();
+
+    /** Whether a measurement may be missing because a data source has never answered. */
+    private boolean lacksAnswer;
+
     private boolean isAsking;
     private boolean isClosed;
+    private boolean hasAnnounced;
+    private boolean hasWarned;
     private long dueNanos = System.nanoTime();
+    private long retryNanos = ReplicaLagMeter.RETRY_NANOS;
 
-    /** @param isMeasurable whether the kind of database tells its log position */
-    private record Answer(DataSource source, ServerRole role, boolean isMeasurable) {}
+    /**
+     * @param role also counts a read-only connection to a server without writes as a replica's
+     * @param isMeasurable false if the kind of database is known not to tell its log position
+     */
+    private record Answer(
+            DataSource source,
+            ServerRole role,
+            ServerRole reported,
+            boolean isMeasurable,
+            @Nullable SQLException failure) {
+        boolean isMissing() {
+            return isMeasurable && reported == ServerRole.UNKNOWN;
+        }
+    }
 
     public ReplicaFinder(Duration lag) {
         this.lag = lag;
+    }
+
+    /** Asks on the calling thread if that is due, and so may wait as long as the data sources do. */
+    public void askNow(List<?> dataSources) {
+        if (takeTurn(dataSources) instanceof List<?> due) {
+            ask(due);
+        }
     }
 
     /** Returns false if all data sources lead to primaries, and Hibernate has met no replica. Waits only for the first answer. */
@@ -55,94 +86,165 @@ public final class ReplicaFinder implements AutoCloseable {
         }
         askIfDue(dataSources);
         firstAnswer.join();
+        if (found == ServerRole.REPLICA) {
+            announceReplica();
+        }
         return found != ServerRole.PRIMARY || ReplicaDetector.hasSharedReplica();
     }
 
+    private synchronized void announceReplica() {
+        if (!hasAnnounced) {
+            hasAnnounced = true;
+            LOG.info("A data source leads to a read replica, so concord.replica-lag applies to all cached methods whose"
+                    + " connection Concord cannot see");
+        }
+    }
+
     /**
-     * Returns whether a monitored replica is not known to have been within the lag since that time. Does not wait.
+     * Returns whether the server of one of these data sources has said that it is a replica, or has never answered. Suits unrelated databases. Does not wait.
+     *
+     * @param countsUnknown the answer for a data source that cannot be inspected
+     */
+    public synchronized boolean mayReportReplica(List<DataSource> dataSources, boolean countsUnknown) {
+        askIfDue(dataSources);
+        if (reported.containsValue(ServerRole.REPLICA)) {
+            announceReplica();
+        }
+        return dataSources.stream()
+                .map(source -> reported.getOrDefault(source, ServerRole.REPLICA))
+                .anyMatch(role -> role == ServerRole.REPLICA || (role == ServerRole.UNKNOWN && countsUnknown));
+    }
+
+    /**
+     * Returns whether a replica that can be measured, or one that may still be found, is not known to have been within the lag since that time. Does
+     * not wait.
      *
      * @param beganNanos by {@link System#nanoTime}
      */
-    public boolean mayBeBeyondLag(List<?> dataSources, long beganNanos) {
+    public synchronized boolean mayBeBeyondLag(List<?> dataSources, long beganNanos) {
         askIfDue(dataSources);
-        boolean isWithinLag = true;
-        for (ReplicaMonitor replica : replicas) {
+        boolean isWithinLag = !lacksAnswer;
+        for (ReplicaMonitor replica : monitors) {
             isWithinLag &= replica.isWithinLagSince(beganNanos); // keeps each monitor running
         }
         return !isWithinLag;
     }
 
     private void askIfDue(List<?> dataSources) {
-        if (!dataSources.isEmpty() && takeTurn()) {
+        if (takeTurn(dataSources) instanceof List<?> due) {
             var _ = firstAnswer.completeOnTimeout(null, FIRST_ANSWER_SECONDS, TimeUnit.SECONDS);
-            PrimarySampler.startThread(() -> ask(dataSources));
+            PrimarySampler.startThread(() -> ask(due));
         }
     }
 
-    private synchronized boolean takeTurn() {
-        if (isAsking || isClosed || System.nanoTime() - dueNanos < 0) {
-            return false;
+    /** Returns the data sources to ask now, if any. */
+    private synchronized @Nullable List<?> takeTurn(List<?> dataSources) {
+        if (dataSources.size() > sources.size()) {
+            sources = dataSources;
+            lacksAnswer = sources.size() > 1;
+            dueNanos = System.nanoTime();
+        }
+        if (sources.isEmpty() || isAsking || isClosed || System.nanoTime() - dueNanos < 0) {
+            return null;
         }
         isAsking = true;
-        return true;
+        dueNanos = System.nanoTime() + INTERVAL_NANOS;
+        return sources;
     }
 
     private void ask(List<?> dataSources) {
         try {
-            List<Answer> answers = answersOf(dataSources);
-            if (dataSources.size() > 1 && !firstAnswer.isDone()) {
-                answers = answersOf(dataSources); // a read-only source is recognized only after a writable one
+            List<Answer> answers = dataSources.stream()
+                    .map(each -> answerOf((DataSource) each))
+                    .toList();
+            if (answers.size() > 1 && answers.stream().anyMatch(this::isFirst)) {
+                // A read-only source is recognized only after a writable one.
+                answers = answers.stream()
+                        .map(each -> each.isMissing() ? each : answerOf(each.source))
+                        .toList();
             }
-            monitor(answers);
-            recordRoles(answers.stream().map(Answer::role).toList());
+            record(answers);
         } finally {
             synchronized (this) {
                 isAsking = false;
-                dueNanos = System.nanoTime() + INTERVAL_NANOS;
             }
             firstAnswer.complete(null);
         }
     }
 
-    private void recordRoles(List<ServerRole> roles) {
-        if (found == ServerRole.REPLICA) {
-            return;
-        }
-        found = roles.contains(ServerRole.REPLICA)
-                ? ServerRole.REPLICA
-                : roles.contains(ServerRole.UNKNOWN) ? ServerRole.UNKNOWN : ServerRole.PRIMARY;
-        if (found == ServerRole.REPLICA) {
-            LOG.info("A data source leads to a read replica, so concord.replica-lag applies to all cached methods whose"
-                    + " connection Concord cannot see");
-        }
+    private synchronized boolean isFirst(Answer answer) {
+        return !answer.isMissing() && !reported.containsKey(answer.source);
     }
 
-    private synchronized void monitor(List<Answer> answers) {
+    private synchronized void record(List<Answer> answers) {
         if (isClosed) {
             return;
         }
+        for (Answer answer : answers) {
+            if (!answer.isMissing()) {
+                reported.merge(
+                        answer.source,
+                        answer.reported,
+                        (old, now) -> old == ServerRole.REPLICA || now == ServerRole.UNKNOWN ? old : now);
+            }
+        }
+        recordFound(answers.stream().map(Answer::role).toList());
+        monitor(answers);
+        if (answers.size() == sources.size()) {
+            recordMissing(answers.stream()
+                    .filter(answer -> !reported.containsKey(answer.source))
+                    .toList());
+        }
+    }
+
+    private void recordFound(List<ServerRole> roles) {
+        if (found != ServerRole.REPLICA) {
+            found = roles.contains(ServerRole.REPLICA)
+                    ? ServerRole.REPLICA
+                    : roles.contains(ServerRole.UNKNOWN) ? ServerRole.UNKNOWN : ServerRole.PRIMARY;
+        }
+    }
+
+    /** A measurement needs two data sources: a replica's and its primary's. */
+    private synchronized void recordMissing(List<Answer> missing) {
+        lacksAnswer = !missing.isEmpty() && missing.size() + primaries.size() + replicas.size() > 1;
+        if (!missing.isEmpty()) {
+            dueNanos = System.nanoTime() + retryNanos;
+            retryNanos = Math.min(2 * retryNanos, INTERVAL_NANOS);
+        }
+        if (lacksAnswer && !hasWarned) {
+            hasWarned = true;
+            LOG.warn(
+                    "A data source has not answered yet ({}), so Concord cannot tell whether a read replica is far behind. Until it"
+                            + " answers, methods whose connection Concord cannot see cache nothing. If you have no replica,"
+                            + " set concord.replica-lag=0s (see docs/replicas.md)",
+                    Objects.toString(missing.getFirst().failure, "its connection cannot be inspected"));
+        }
+    }
+
+    /** Replaces all monitors after a discovery, because their proofs lack a new primary. */
+    private synchronized void monitor(List<Answer> answers) {
+        int known = primaries.size() + replicas.size();
         for (DataSource source : measurable(answers, ServerRole.PRIMARY)) {
-            if (knownPrimaries.add(source)) {
-                primaries.add(new ReplicaLagMeter(lag, Scope.ANY_DATABASE, PrimaryConnections.of(source)));
-            }
+            primaries.computeIfAbsent(
+                    source, _ -> new ReplicaLagMeter(lag, Scope.ANY_DATABASE, PrimaryConnections.of(source)));
         }
-        for (DataSource source : measurable(answers, ServerRole.REPLICA)) {
-            if (knownReplicas.add(source)) {
-                replicas.add(new ReplicaMonitor(source, primaries));
-            }
+        replicas.addAll(measurable(answers, ServerRole.REPLICA));
+        if (primaries.size() + replicas.size() > known) {
+            List<ReplicaLagMeter> meters = List.copyOf(primaries.values());
+            monitors.forEach(ReplicaMonitor::close);
+            monitors = replicas.stream()
+                    .map(source -> new ReplicaMonitor(source, meters))
+                    .toList();
         }
-        replicas.forEach(ReplicaMonitor::demand);
+        monitors.forEach(ReplicaMonitor::demand);
     }
 
     private static List<DataSource> measurable(List<Answer> answers, ServerRole role) {
         return answers.stream()
-                .filter(answer -> answer.isMeasurable && answer.role == role)
+                .filter(answer -> answer.isMeasurable && answer.reported == role)
                 .map(Answer::source)
                 .toList();
-    }
-
-    private List<Answer> answersOf(List<?> dataSources) {
-        return dataSources.stream().map(each -> answerOf((DataSource) each)).toList();
     }
 
     private Answer answerOf(DataSource source) {
@@ -150,20 +252,22 @@ public final class ReplicaFinder implements AutoCloseable {
             return new Answer(
                     source,
                     detector.role(connection, ProbePoint.AFTER_BEGIN),
-                    ReplicaLagMeter.canMeasure(connection, Scope.ANY_DATABASE));
+                    detector.reportedRole(connection, ProbePoint.AFTER_BEGIN),
+                    ReplicaLagMeter.canMeasure(connection, Scope.ANY_DATABASE),
+                    null);
         } catch (SQLException e) {
             LOG.debug("A data source cannot be inspected now", e);
-            return new Answer(source, ServerRole.UNKNOWN, false);
+            return new Answer(source, ServerRole.UNKNOWN, ServerRole.UNKNOWN, true, e);
         } catch (RuntimeException e) {
             LOG.debug("A data source is inactive, or needs a caller's context", e);
-            return new Answer(source, ServerRole.PRIMARY, false);
+            return new Answer(source, ServerRole.PRIMARY, ServerRole.UNKNOWN, false, null);
         }
     }
 
     @Override
     public synchronized void close() {
         isClosed = true;
-        replicas.forEach(ReplicaMonitor::close);
-        primaries.forEach(ReplicaLagMeter::close);
+        monitors.forEach(ReplicaMonitor::close);
+        primaries.values().forEach(ReplicaLagMeter::close);
     }
 }

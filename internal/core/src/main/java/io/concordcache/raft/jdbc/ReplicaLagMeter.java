@@ -87,8 +87,7 @@ public final class ReplicaLagMeter implements AutoCloseable {
                 return new Verdict(now - suspectUntilNanos >= 0, now);
             }
         } catch (SQLException | RuntimeException e) {
-            LOG.debug("A replica has not told its log position", e);
-            verdict = withoutEvidence(now);
+            verdict = afterFailure(e);
         }
         verdicts.put(driver, verdict);
         if (!verdict.allowsCaching) {
@@ -118,9 +117,21 @@ public final class ReplicaLagMeter implements AutoCloseable {
             if (driver.isClosed()) {
                 throw e;
             }
-            LOG.debug("A replica has not told its log position", e);
-            return withoutEvidence(System.nanoTime());
+            return afterFailure(e);
         }
+    }
+
+    /** A replica under stress may well be behind, whereas a server such as Aurora never tells its position. */
+    private Verdict afterFailure(Exception failure) {
+        LOG.debug("A replica has not told its log position", failure);
+        long now = System.nanoTime();
+        return failure instanceof SQLException sql && StatementFailures.isTransient(sql)
+                ? refusal(now)
+                : withoutEvidence(now);
+    }
+
+    private Verdict refusal(long now) {
+        return new Verdict(false, now + Math.min(RETRY_NANOS, intervalNanos));
     }
 
     static Verdict withoutEvidence(long now) {
@@ -138,7 +149,7 @@ public final class ReplicaLagMeter implements AutoCloseable {
 
     private Verdict judge(LogPosition applied, History history, long now) {
         List<Sample> samples = history.samples();
-        Verdict refusal = new Verdict(false, now + Math.min(RETRY_NANOS, intervalNanos));
+        Verdict refusal = refusal(now);
         Verdict assumption = new Verdict(true, now + intervalNanos);
         if (samples.isEmpty()) {
             return history.hasFailed() ? assumption : refusal;

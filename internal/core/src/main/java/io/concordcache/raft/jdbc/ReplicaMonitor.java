@@ -28,7 +28,7 @@ final class ReplicaMonitor {
     private boolean isClosed;
     private boolean isUnreachable;
 
-    /** @param primaries may grow. A meter accepts the replica of an unrelated primary */
+    /** @param primaries a meter accepts the replica of an unrelated primary */
     ReplicaMonitor(DataSource replica, Collection<ReplicaLagMeter> primaries) {
         this.replica = replica;
         this.primaries = primaries;
