@@ -123,7 +123,7 @@ final class ReplicaSources {
                 .toList();
         finder.askNow(unrouted);
         if (hasUnroutedReplica()) {
-            finder.askNow(measured);
+            var _ = mayUnroutedReplicaBeBeyondLag(System.nanoTime()); // starts the measurement
         }
     }
 

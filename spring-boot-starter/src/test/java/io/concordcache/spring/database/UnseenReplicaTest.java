@@ -19,6 +19,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -160,6 +161,7 @@ class UnseenReplicaTest extends PausedReplicaFixture {
     private static final class LateSource extends AbstractDataSource {
         private volatile DataSource pool;
         private volatile boolean isUp;
+        private volatile SQLException failure = new SQLException("Connection refused", "08001");
 
         LateSource(DataSource pool) {
             this.pool = pool;
@@ -168,7 +170,7 @@ class UnseenReplicaTest extends PausedReplicaFixture {
         @Override
         public Connection getConnection() throws SQLException {
             if (!isUp) {
-                throw new SQLException("Connection refused", "08001");
+                throw failure;
             }
             return pool.getConnection();
         }
@@ -233,6 +235,25 @@ class UnseenReplicaTest extends PausedReplicaFixture {
                     .atMost(Duration.ofSeconds(90))
                     .untilAsserted(() -> assertNoneIsCached(bank, method));
         });
+    }
+
+    @Test
+    void aDataSourceThatNeedsACallersContextCostsNoHit() {
+        LateSource tenants = new LateSource(replicaPool);
+        tenants.failure = new SQLException("No tenant is selected");
+        withSecond(tenants).run(context -> {
+            Bank bank = new Bank(context);
+            assertAllAreCached(bank, Map.of("plain", id -> bank.balances.get(id, () -> bank.select(id))), 70);
+        });
+    }
+
+    @Test
+    void aLoadThatEndsAfterTheShutdownDoesNotWait() {
+        ReplicaFinder finder = new ReplicaFinder(ReplicaLagSetting.DEFAULT);
+        finder.close();
+        assertThat(CompletableFuture.supplyAsync(() -> finder.mayHaveReplica(List.of(primaryPool))))
+                .succeedsWithin(Duration.ofSeconds(10))
+                .isEqualTo(true);
     }
 
     @Test

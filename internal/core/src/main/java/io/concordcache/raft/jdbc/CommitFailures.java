@@ -63,7 +63,7 @@ public final class CommitFailures {
         return state.startsWith(CONNECTION_EXCEPTION) || UNDECIDED.contains(state);
     }
 
-    private static Stream<Throwable> causes(Throwable failure) {
+    static Stream<Throwable> causes(Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES);
     }
 }

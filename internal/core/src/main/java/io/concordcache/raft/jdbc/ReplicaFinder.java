@@ -1,6 +1,7 @@
 package io.concordcache.raft.jdbc;
 
 import io.concordcache.raft.jdbc.ReplicaLagMeter.Scope;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -8,7 +9,6 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -46,6 +46,7 @@ public final class ReplicaFinder implements AutoCloseable {
     /** Whether a measurement may be missing because a data source has never answered. */
     private boolean lacksAnswer;
 
+    private boolean isMeasuring;
     private boolean isAsking;
     private boolean isClosed;
     private boolean hasAnnounced;
@@ -55,16 +56,17 @@ public final class ReplicaFinder implements AutoCloseable {
 
     /**
      * @param role also counts a read-only connection to a server without writes as a replica's
-     * @param isMeasurable false if the kind of database is known not to tell its log position
+     * @param isMeasurable whether the kind of database tells its log position
+     * @param outage why the server cannot be reached now, if that is so
      */
     private record Answer(
             DataSource source,
             ServerRole role,
             ServerRole reported,
             boolean isMeasurable,
-            @Nullable SQLException failure) {
+            @Nullable SQLException outage) {
         boolean isMissing() {
-            return isMeasurable && reported == ServerRole.UNKNOWN;
+            return outage != null;
         }
     }
 
@@ -122,6 +124,7 @@ public final class ReplicaFinder implements AutoCloseable {
      * @param beganNanos by {@link System#nanoTime}
      */
     public synchronized boolean mayBeBeyondLag(List<?> dataSources, long beganNanos) {
+        isMeasuring = true;
         askIfDue(dataSources);
         boolean isWithinLag = !lacksAnswer;
         for (ReplicaMonitor replica : monitors) {
@@ -158,10 +161,7 @@ public final class ReplicaFinder implements AutoCloseable {
                     .map(each -> answerOf((DataSource) each))
                     .toList();
             if (answers.size() > 1 && answers.stream().anyMatch(this::isFirst)) {
-                // A read-only source is recognized only after a writable one.
-                answers = answers.stream()
-                        .map(each -> each.isMissing() ? each : answerOf(each.source))
-                        .toList();
+                answers = answers.stream().map(this::repeat).toList();
             }
             record(answers);
         } finally {
@@ -170,6 +170,12 @@ public final class ReplicaFinder implements AutoCloseable {
             }
             firstAnswer.complete(null);
         }
+    }
+
+    /** A read-only data source is recognized only after a writable one. */
+    private Answer repeat(Answer first) {
+        Answer second = first.reported == ServerRole.PRIMARY ? answerOf(first.source) : first;
+        return second.reported == ServerRole.UNKNOWN ? first : second;
     }
 
     private synchronized boolean isFirst(Answer answer) {
@@ -218,7 +224,7 @@ public final class ReplicaFinder implements AutoCloseable {
                     "A data source has not answered yet ({}), so Concord cannot tell whether a read replica is far behind. Until it"
                             + " answers, methods whose connection Concord cannot see cache nothing. If you have no replica,"
                             + " set concord.replica-lag=0s (see docs/replicas.md)",
-                    Objects.toString(missing.getFirst().failure, "its connection cannot be inspected"));
+                    String.valueOf(missing.getFirst().outage));
         }
     }
 
@@ -237,36 +243,47 @@ public final class ReplicaFinder implements AutoCloseable {
                     .map(source -> new ReplicaMonitor(source, meters))
                     .toList();
         }
-        monitors.forEach(ReplicaMonitor::demand);
+        if (isMeasuring) {
+            monitors.forEach(ReplicaMonitor::demand);
+        }
     }
 
     private static List<DataSource> measurable(List<Answer> answers, ServerRole role) {
         return answers.stream()
-                .filter(answer -> answer.isMeasurable && answer.reported == role)
+                .filter(answer -> answer.isMeasurable && answer.role == role)
                 .map(Answer::source)
                 .toList();
     }
 
     private Answer answerOf(DataSource source) {
         try (Connection connection = source.getConnection()) {
+            boolean isMeasurable = ReplicaLagMeter.canMeasure(connection, Scope.ANY_DATABASE); // fetches a lazy one
             return new Answer(
                     source,
                     detector.role(connection, ProbePoint.AFTER_BEGIN),
                     detector.reportedRole(connection, ProbePoint.AFTER_BEGIN),
-                    ReplicaLagMeter.canMeasure(connection, Scope.ANY_DATABASE),
+                    isMeasurable,
                     null);
         } catch (SQLException e) {
             LOG.debug("A data source cannot be inspected now", e);
-            return new Answer(source, ServerRole.UNKNOWN, ServerRole.UNKNOWN, true, e);
+            return new Answer(source, ServerRole.UNKNOWN, ServerRole.UNKNOWN, false, isOutage(e) ? e : null);
         } catch (RuntimeException e) {
             LOG.debug("A data source is inactive, or needs a caller's context", e);
             return new Answer(source, ServerRole.PRIMARY, ServerRole.UNKNOWN, false, null);
         }
     }
 
+    /** Any other refusal may last, as when a pool requires a tenant or a transaction. */
+    private static boolean isOutage(SQLException failure) {
+        return CommitFailures.causes(failure)
+                .anyMatch(cause -> cause instanceof IOException
+                        || (cause instanceof SQLException sql && StatementFailures.isTransient(sql)));
+    }
+
     @Override
     public synchronized void close() {
         isClosed = true;
+        firstAnswer.complete(null);
         monitors.forEach(ReplicaMonitor::close);
         primaries.values().forEach(ReplicaLagMeter::close);
     }
