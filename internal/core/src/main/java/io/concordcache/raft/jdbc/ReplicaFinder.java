@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -36,12 +35,12 @@ public final class ReplicaFinder implements AutoCloseable {
 
     // Guarded by this.
     private List<?> sources = List.of();
-    private final Map<DataSource, ReplicaLagMeter> primaries = new IdentityHashMap<>();
+    private final IdentityHashMap<DataSource, ReplicaLagMeter> primaries = new IdentityHashMap<>();
     private final Set<DataSource> replicas = Collections.newSetFromMap(new IdentityHashMap<>());
     private List<ReplicaMonitor> monitors = List.of();
 
     /** What each data source has reported, if it has answered: UNKNOWN if it cannot be inspected, and REPLICA for good. */
-    private final Map<DataSource, ServerRole> reported = new IdentityHashMap<>();
+    private final IdentityHashMap<DataSource, ServerRole> reported = new IdentityHashMap<>();
 
     /** Whether a measurement may be missing because a data source has never answered. */
     private boolean lacksAnswer;
