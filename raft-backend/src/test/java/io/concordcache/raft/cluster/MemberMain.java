@@ -95,7 +95,8 @@ final class MemberMain {
                 .map(files -> TestCa.pemSettings(
                         files.resolve("certificate.pem"), files.resolve("key.pem"), files.resolve("trust.pem")));
         if (role.equals("client")) {
-            tls.ifPresent(files -> changes.put("tls", files));
+            // On a slow host, the first handshake of a JVM outlasts the short operation timeout.
+            tls.ifPresent(files -> changes.putAll(Map.of("tls", files, "startWithoutServers", true)));
             return ClientStore.connect(RecordCopier.with(ClientSettings.of("concord", members), changes));
         }
         Member self = members.stream()
