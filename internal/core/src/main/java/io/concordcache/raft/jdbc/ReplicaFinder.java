@@ -5,10 +5,8 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
@@ -28,16 +26,13 @@ public final class ReplicaFinder implements AutoCloseable {
     /** Short, because the caller may hold the last connection of a pool. */
     private static final long FIRST_ANSWER_SECONDS = 2;
 
-    private final Duration lag;
     private final ReplicaDetector detector = new ReplicaDetector();
     private final CompletableFuture<@Nullable Void> firstAnswer = new CompletableFuture<>();
     private volatile ServerRole found = ServerRole.UNKNOWN;
 
     // Guarded by this.
     private List<?> sources = List.of();
-    private final IdentityHashMap<DataSource, ReplicaLagMeter> primaries = new IdentityHashMap<>();
-    private final Set<DataSource> replicas = Collections.newSetFromMap(new IdentityHashMap<>());
-    private List<ReplicaMonitor> monitors = List.of();
+    private final MonitoredReplicas monitored;
 
     /** What each data source has reported, if it has answered: UNKNOWN if it cannot be inspected, and REPLICA for good. */
     private final IdentityHashMap<DataSource, ServerRole> reported = new IdentityHashMap<>();
@@ -45,7 +40,6 @@ public final class ReplicaFinder implements AutoCloseable {
     /** Whether a measurement may be missing because a data source has never answered. */
     private boolean lacksAnswer;
 
-    private boolean isMeasuring;
     private boolean isAsking;
     private boolean isClosed;
     private boolean hasAnnounced;
@@ -70,7 +64,7 @@ public final class ReplicaFinder implements AutoCloseable {
     }
 
     public ReplicaFinder(Duration lag) {
-        this.lag = lag;
+        monitored = new MonitoredReplicas(lag);
     }
 
     /** Asks on the calling thread if that is due, and so may wait as long as the data sources do. */
@@ -123,13 +117,8 @@ public final class ReplicaFinder implements AutoCloseable {
      * @param beganNanos by {@link System#nanoTime}
      */
     public synchronized boolean mayBeBeyondLag(List<?> dataSources, long beganNanos) {
-        isMeasuring = true;
         askIfDue(dataSources);
-        boolean isWithinLag = !lacksAnswer;
-        for (ReplicaMonitor replica : monitors) {
-            isWithinLag &= replica.isWithinLagSince(beganNanos); // keeps each monitor running
-        }
-        return !isWithinLag;
+        return !monitored.areWithinLagSince(beganNanos) || lacksAnswer;
     }
 
     private void askIfDue(List<?> dataSources) {
@@ -194,7 +183,7 @@ public final class ReplicaFinder implements AutoCloseable {
             }
         }
         recordFound(answers.stream().map(Answer::role).toList());
-        monitor(answers);
+        monitored.add(measurable(answers, ServerRole.PRIMARY), measurable(answers, ServerRole.REPLICA));
         if (answers.size() == sources.size()) {
             recordMissing(answers.stream()
                     .filter(answer -> !reported.containsKey(answer.source))
@@ -212,7 +201,7 @@ public final class ReplicaFinder implements AutoCloseable {
 
     /** A measurement needs two data sources: a replica's and its primary's. */
     private synchronized void recordMissing(List<Answer> missing) {
-        lacksAnswer = !missing.isEmpty() && missing.size() + primaries.size() + replicas.size() > 1;
+        lacksAnswer = !missing.isEmpty() && missing.size() + monitored.dataSourceCount() > 1;
         if (!missing.isEmpty()) {
             dueNanos = System.nanoTime() + retryNanos;
             retryNanos = Math.min(2 * retryNanos, INTERVAL_NANOS);
@@ -224,26 +213,6 @@ public final class ReplicaFinder implements AutoCloseable {
                             + " answers, methods whose connection Concord cannot see cache nothing. If you have no replica,"
                             + " set concord.replica-lag=0s (see docs/replicas.md)",
                     String.valueOf(missing.getFirst().outage));
-        }
-    }
-
-    /** Replaces all monitors after a discovery, because their proofs lack a new primary. */
-    private synchronized void monitor(List<Answer> answers) {
-        int known = primaries.size() + replicas.size();
-        for (DataSource source : measurable(answers, ServerRole.PRIMARY)) {
-            primaries.computeIfAbsent(
-                    source, _ -> new ReplicaLagMeter(lag, Scope.ANY_DATABASE, PrimaryConnections.of(source)));
-        }
-        replicas.addAll(measurable(answers, ServerRole.REPLICA));
-        if (primaries.size() + replicas.size() > known) {
-            List<ReplicaLagMeter> meters = List.copyOf(primaries.values());
-            monitors.forEach(ReplicaMonitor::close);
-            monitors = replicas.stream()
-                    .map(source -> new ReplicaMonitor(source, meters))
-                    .toList();
-        }
-        if (isMeasuring) {
-            monitors.forEach(ReplicaMonitor::demand);
         }
     }
 
@@ -283,7 +252,6 @@ public final class ReplicaFinder implements AutoCloseable {
     public synchronized void close() {
         isClosed = true;
         firstAnswer.complete(null);
-        monitors.forEach(ReplicaMonitor::close);
-        primaries.values().forEach(ReplicaLagMeter::close);
+        monitored.close();
     }
 }
