@@ -13,7 +13,7 @@ public final class StartDeadline {
     private static final long BASE_SECONDS = 120;
 
     /** How long a member waits for its turn to join, or goes on replaying its log. */
-    private static final long MAX_QUEUED_SECONDS = 3600;
+    private static final long MAX_DEFERRED_SECONDS = 3600;
 
     /** 100 MB a minute, for the transfer and loading of files, which report no progress. */
     private static final long BYTES_PER_SECOND = (100L << 20) / 60;
@@ -26,7 +26,7 @@ public final class StartDeadline {
     private final long began;
     private final long initialBytes;
     private long lastProgress;
-    private long queuedSeconds;
+    private long deferredSeconds;
     private long seconds = BASE_SECONDS;
 
     /**
@@ -66,11 +66,11 @@ public final class StartDeadline {
 
     /**
      * Extends the deadline by the time elapsed so far, up to a limit, because the leader has deferred the admission
-     * while another member joins, or another member is still loading its data.
+     * while another member joins, another member is still loading its data, or this one is replaying its log.
      */
     public void deferred() {
-        queuedSeconds = Math.min(elapsedSeconds(), MAX_QUEUED_SECONDS);
-        seconds = Math.max(seconds, queuedSeconds + BASE_SECONDS);
+        deferredSeconds = Math.min(elapsedSeconds(), MAX_DEFERRED_SECONDS);
+        seconds = Math.max(seconds, deferredSeconds + BASE_SECONDS);
     }
 
     /**
@@ -88,7 +88,7 @@ public final class StartDeadline {
         long elapsed = elapsedSeconds();
         if (elapsed >= seconds) {
             long bytes = storedBytes.getAsLong() - (isLoading ? 0 : initialBytes);
-            seconds = Math.max(seconds, queuedSeconds + BASE_SECONDS + bytes / BYTES_PER_SECOND);
+            seconds = Math.max(seconds, deferredSeconds + BASE_SECONDS + bytes / BYTES_PER_SECOND);
         }
         return elapsed >= seconds;
     }
